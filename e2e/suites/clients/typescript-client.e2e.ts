@@ -1,5 +1,7 @@
+import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Consumer, Producer, PullConsumer, SimpleConsumer, type Delivery } from '@batonmq/client';
+import { Consumer, NonRetryableError, Producer, PullConsumer, SimpleConsumer, type Delivery } from '@batonmq/client';
 import { main } from '@batonmq/mqadmin';
 import { eventually } from '../../harness/deadline';
 import { JavaBrokerOnStore } from '../../harness/java-standalone';
@@ -130,6 +132,74 @@ function atBroker(version: '5.4.0' | '4.9.7'): void {
       await eventually(60_000, 'the redriven message', () => times.length === 3);
     },
   );
+
+  it('exports a topic, and imports it with its content and the order of each key', async () => {
+    const bodies = [randomBytes(100), '订单', 'long'.repeat(20_000)];
+    for (let number = 0; number < 24; number++) {
+      await producer.send({
+        topic: 'exported',
+        body: bodies[number % 3]!,
+        keys: [`${number}`, 'all'],
+        tags: 'new',
+        orderKey: `customer-${number % 4}`,
+        properties: { shop: '北京' },
+      });
+    }
+    const file = join(directory, 'exported.jsonl');
+    expect(await admin('exportMessages', '-t', 'exported', '-f', file)).toBe(`24 messages written to ${file}\nexit 0`);
+    expect(await admin('updateTopic', '-c', 'DefaultCluster', '-t', 'imported', '-r', '3', '-w', '3')).toMatch(
+      /exit 0$/,
+    );
+    expect(await admin('importMessages', '-t', 'imported', '-f', file)).toBe(
+      '24 messages imported into imported\nexit 0',
+    );
+
+    const byOrderKey = async (topic: string) => {
+      const got: Delivery[] = [];
+      await consume(topic, { ordered: true }, (message) => got.push(message));
+      await eventually(60_000, `the messages of ${topic}`, () => got.length >= 24);
+      return [0, 1, 2, 3].map((customer) =>
+        got
+          .filter(({ properties }) => properties.get('__SHARDINGKEY') === `customer-${customer}`)
+          .map(({ messageId, body, keys, tags, properties }) => [messageId, body, keys, tags, properties.get('shop')]),
+      );
+    };
+    const originals = await byOrderKey('exported');
+    expect(originals.flat()).toHaveLength(24);
+    expect(await byOrderKey('imported')).toEqual(originals);
+  });
+
+  it('redrives and discards single dead letters, and keeps the others as they are', async () => {
+    const { group } = where('cards');
+    const redriven: string[] = [];
+    let isRepaired = false;
+    for (const body of ['declined', 'timeout', 'stolen', 'expired']) {
+      await producer.send({ topic: 'cards', body, keys: body, orderKey: 'k' });
+    }
+    await consume('cards', { ordered: true }, (message) => {
+      if (!isRepaired) throw new NonRetryableError(`card ${text(message)}`);
+      redriven.push(text(message));
+    });
+    const list = () => admin('listDeadLetters', '-g', group);
+    await eventually(60_000, 'the dead letters', async () => (await list()).includes('card expired'));
+    const [declined, , , expired] = (await list()).split('\n');
+
+    isRepaired = true;
+    expect(await admin('redriveDeadLetters', '-g', group, '-r', 'timeout')).toMatch(/redrove 1 .*\nexit 0/);
+    await eventually(60_000, 'the redriven message', () => redriven.length > 0);
+    // RocketMQ adds a copy to its queue only after it has responded.
+    await eventually(60_000, 'the copies', async () => (await list()).includes('card expired'));
+    expect(await admin('discardDeadLetters', '-g', group, '-k', 'stolen')).toMatch(/discarded 1 .*\nexit 0/);
+    await eventually(60_000, 'the copies', async () => (await list()).includes('card expired'));
+    expect(await list()).toBe(`${declined}\n${expired}\nexit 0`);
+    expect(redriven).toEqual(['timeout']);
+
+    const file = join(directory, 'cards.jsonl');
+    await admin('exportDeadLetters', '-g', group, '-k', 'expired', '-f', file);
+    expect(JSON.parse(readFileSync(file, 'utf8'))).toMatchObject({ topic: 'cards', failureReason: 'card expired' });
+    expect(await admin('importMessages', '-t', 'cards', '-f', file)).toMatch(/^1 message imported/);
+    await eventually(60_000, 'the imported letter', () => redriven.includes('expired'));
+  });
 
   it('batches concurrent sends, and starts a new group after them', async () => {
     await producer.send({ topic: 'batched', body: 'old' });

@@ -1,4 +1,6 @@
 import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Consumer, NonRetryableError, Producer } from '@batonmq/client';
 import { silentLog } from '@batonmq/host';
 import { LocalCluster } from 'batonmq';
@@ -25,7 +27,11 @@ describe('the page "Everyday tasks"', () => {
 
   async function run(script: string): Promise<string> {
     const env = { ...process.env, NAMESRV_ADDR: cluster.namesrvAddress };
-    const { code, stdout, stderr } = await runCommand('sh', ['-ec', MQADMIN + script], { env, limitMs: DEADLINE_MS });
+    const { code, stdout, stderr } = await runCommand('sh', ['-ec', MQADMIN + script], {
+      env,
+      cwd: directory,
+      limitMs: DEADLINE_MS,
+    });
     if (code !== 0) throw new Error(`exit code ${code}:\n${script}\n${stdout}${stderr}`);
     return stdout + stderr;
   }
@@ -40,7 +46,8 @@ describe('the page "Everyday tasks"', () => {
     const options = { nameServers: cluster.namesrvAddress, group: 'billing', topic: 'orders', log: silentLog };
     consumer = new Consumer(options, ({ body }) => {
       const text = body.length > MIB ? `${body.length / MIB} MiB` : String(body);
-      if (text === 'poison' && isHandlerBroken) throw new NonRetryableError('cannot bill this');
+      if (text === 'poison' && isHandlerBroken) throw new NonRetryableError('the gateway timed out');
+      if (text === 'stolen') throw new NonRetryableError('card declined');
       handled.push(text);
     });
     await consumer.start();
@@ -105,13 +112,39 @@ describe('the page "Everyday tasks"', () => {
     expect(await follow('Find a message', 1, `MESSAGE_ID=${id}\n`)).toMatch(/a book[^]*billing/);
   });
 
-  it('reads and redrives dead letters', async () => {
-    await send('poison');
+  it('lists dead letters, redrives those of one cause, and discards the others', async () => {
+    await send('stolen');
     await untilPrinted('mqadmin doctor', /^Warning: 1 message of the group billing is in the dead-letter queue/m);
-    expect(await follow('Handle dead letters')).toContain('poison');
+    await send('poison');
+    await untilPrinted('mqadmin listDeadLetters -g billing', /poison/);
+    expect(await follow('Handle dead letters')).toMatch(/card declined BODY: stolen\n.*timed out BODY: poison\n$/);
+
     isHandlerBroken = false;
-    await follow('Handle dead letters', 1);
+    expect(await follow('Handle dead letters', 1)).toMatch(/^would redrive .*timed out\nredrove 1 .*; 1 remain\n$/);
     await untilHandled('poison');
+    expect(await follow('Handle dead letters', 2)).toMatch(/discarded 1 .*; 0 remain/);
+    expect(JSON.parse(readFileSync(join(directory, 'declined.jsonl'), 'utf8'))).toMatchObject({ body: 'stolen' });
+    expect(await run('mqadmin doctor || true')).not.toContain('dead-letter');
+  });
+
+  it('copies a topic to a second cluster, and through a pipe', async () => {
+    const second = new LocalCluster({ directory: join(directory, 'second'), brokers: 1, nameServers: 1 });
+    const contentOf = async (options: string) =>
+      (await run(`mqadmin printMsg ${options}`))
+        .replace(/ broker-a\S+/g, '')
+        .split('\n')
+        .sort();
+    const original = await contentOf('-t orders');
+    try {
+      await second.start();
+      await follow('Copy a topic', 0, `SECOND='${second.namesrvAddress}'\n`);
+      expect(await contentOf(`-t orders -n '${second.namesrvAddress}'`)).toEqual(original);
+    } finally {
+      await second.stop();
+    }
+    await follow('Copy a topic', 1);
+    expect(await contentOf('-t orders-copy')).toEqual(original);
+    expect(original.join()).toContain('a book');
   });
 
   it('raises the maximum size of a message, as far as the page says', async () => {

@@ -1,8 +1,6 @@
 import { codeOf, textOf, type Files } from '@batonmq/host';
+import { encodingOf } from '@batonmq/host/internals';
 import { ConfigError } from './config-error';
-
-/** The byte order marks that select another encoding than UTF-8, in hex. */
-const MARKED_ENCODINGS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
 
 /** Stands in decoded text for bytes that were not valid. */
 const REPLACEMENT = '\uFFFD';
@@ -17,8 +15,7 @@ export interface TextFile {
 }
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark. Never guesses another encoding. */
-export const decodeText = (bytes: Buffer): string =>
-  new TextDecoder(MARKED_ENCODINGS[bytes.toString('hex', 0, 2)]).decode(bytes);
+export const decodeText = (bytes: Buffer): string => new TextDecoder(encodingOf(bytes)).decode(bytes);
 
 /**
  * Reads a text file that a user has written. The caller must reject what it uses of the text if that is not

@@ -5,6 +5,7 @@ export { CheckedFile } from './checked-file';
 export { ChurnMap, ChurnSet } from './churn-map';
 export { copyString } from './copy-string';
 export { warnOfSetting } from './diagnostics';
+export { encodingOf } from './encoding-of';
 export { JobRuns } from './job-runs';
 export { Recurrence } from './recurrence';
 export { MAX_REPORTED_REJECTIONS } from './rejections';

@@ -17,6 +17,7 @@ void main(process.argv.slice(2), {
     if (process.stdout.writableNeedDrain) await once(process.stdout, 'drain');
   },
   isTerminal: process.stdout.isTTY,
+  isErrorTerminal: process.stderr.isTTY,
 }).then((code) => {
   process.exitCode = code;
 });

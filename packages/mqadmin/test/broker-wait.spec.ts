@@ -161,7 +161,9 @@ it('precedes every change at a broker', async () => {
   const without: string[] = [];
   for (const entry of checked) {
     const brokerWait = jest.fn();
-    const options = entry.name.startsWith('resetOffset') ? { timestamp: 'now' } : { identity: 'Shop:a:1', offset: 0 };
+    const options = entry.name.startsWith('resetOffset')
+      ? { timestamp: 'now' }
+      : { identity: 'Shop:a:1', offset: 0, all: true };
     // The change itself fails, because this client has no other methods.
     await entry
       .load()

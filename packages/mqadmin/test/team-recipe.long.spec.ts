@@ -31,7 +31,7 @@ async function until(condition: () => boolean): Promise<void> {
 }
 
 it(
-  'a team with the documented rights redrives its dead letters, and previews only the resets that it may run',
+  'a team with the documented rights discards and redrives its dead letters, and previews only the resets that it may run',
   virtual.run(async () => {
     const mq = await startCluster({
       brokers: 1,
@@ -47,7 +47,7 @@ it(
     const producer = new Producer(options);
     const consumer = new Consumer({ ...options, group: 'billing', topic: 'orders' }, () => {
       attempts += 1;
-      if (attempts === 1) throw new NonRetryableError('not yet');
+      if (attempts <= 2) throw new NonRetryableError('not yet');
     });
 
     try {
@@ -60,10 +60,16 @@ it(
       await consumer.start();
       await producer.send({ topic: 'orders', body: 'one' });
       await until(() => attempts === 1);
+      await producer.send({ topic: 'orders', body: 'two', keys: 'hopeless' });
+      await until(() => attempts === 2);
       await virtual.sleep(60_000);
 
+      await run(`listDeadLetters -g billing ${TEAM}`);
+      await run(`discardDeadLetters -g billing -k hopeless ${TEAM}`);
       await run(`redriveDeadLetters -g billing ${TEAM}`);
-      await until(() => attempts === 2);
+      await until(() => attempts === 3);
+      await virtual.sleep(10_000);
+      expect(attempts).toBe(3);
 
       await consumer.stop();
       await run(`createUser -c DefaultCluster -u viewer -p password ${ADMIN}`);

@@ -27,10 +27,13 @@ it('fills in the values, and the words that agree with them', () => {
 it('makes the text of a remedy from its commands, quoted for a shell', () => {
   const { commands, remedy } = finding('dead-letters', 'key', { group: 'a|b', count: 1 });
   expect(commands).toEqual([
-    ['printMsg', '-t', '%DLQ%a|b'],
+    ['listDeadLetters', '-g', 'a|b'],
     ['redriveDeadLetters', '-g', 'a|b'],
+    ['discardDeadLetters', '-g', 'a|b', '--all'],
   ]);
-  expect(remedy).toBe("mqadmin printMsg -t '%DLQ%a|b'; fix the cause; then mqadmin redriveDeadLetters -g 'a|b'");
+  expect(remedy).toBe(
+    "mqadmin listDeadLetters -g 'a|b'; fix the cause; then mqadmin redriveDeadLetters -g 'a|b'; to give them up: mqadmin discardDeadLetters -g 'a|b' --all",
+  );
 });
 
 it('quotes every name in a command, for all kinds and in both languages', () => {

@@ -324,7 +324,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'dead-letters': [
     '消费者组 {group} 有 {count} 条消息在死信队列中',
     '它们不会再被重试',
-    '{$showDeadLetters}；排除原因后执行 {$redrive}',
+    '{$showDeadLetters}；排除原因后执行 {$redrive}；如要放弃它们：{$discardDeadLetters}',
   ],
   'limit-reached': [
     '{address} 在 {seconds} 秒前触发了限制 {limit}',

@@ -1,4 +1,4 @@
-import type { View } from '../output/view';
+import type { StreamedView, View } from '../output/view';
 import type { ChangeView } from './absence';
 import { brokerWait } from './broker-wait';
 import type { Flags, ValuesOf } from './flags';
@@ -26,7 +26,7 @@ interface ClusterChange<F extends Flags> extends Omit<Subcommand<F>, 'run'> {
   /** For a command that needs neither `-b` nor `-c`: the clusters that it changes then. */
   defaultClusters?(context: Context, options: ValuesOf<F>): Promise<readonly string[]>;
   /** @param missed the replica groups of the selected cluster that have no registered master */
-  run(context: Context, options: ValuesOf<F>, missed: readonly string[]): Promise<ChangeView>;
+  run(context: Context, options: ValuesOf<F>, missed: readonly string[]): Promise<ChangeView | StreamedView>;
 }
 
 /**
@@ -51,7 +51,9 @@ export const clusterChange = <F extends Flags>(command: ClusterChange<F>): Subco
         );
       }
       if (missed.length > 0) return { ...view, failed: true };
-      return view.isAboutAllGroups === true && problem !== undefined ? withoutStoppedGroups(view, isFault) : view;
+      return 'isAboutAllGroups' in view && view.isAboutAllGroups === true && problem !== undefined
+        ? withoutStoppedGroups(view, isFault)
+        : view;
     } finally {
       if (missed.length > 0) {
         context.printNote(

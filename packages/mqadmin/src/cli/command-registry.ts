@@ -82,12 +82,21 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
       deleteSubGroup: 'delete a consumer group',
       setConsumeMode: 'set a consumer group to pull or pop mode',
     }),
-    ...from(() => require('../groups/redrive'), { redriveDeadLetters: 'deliver the dead letters of a group again' }),
     ...from(() => require('../groups/reset-offset'), {
       resetOffsetByTime: 'reset consumer offsets to a time or an offset, online or offline',
       resetOffsetByTimeOld: 'reset the offsets of an offline group, for older brokers',
       skipAccumulatedMessage: 'reset consumer offsets to the end of the queues',
       cloneGroupOffset: 'copy offsets from one group to another',
+    }),
+  ],
+  'Dead letters': [
+    ...from(() => require('../dead-letters/list'), {
+      listDeadLetters: 'list the waiting dead letters of a group, with their reasons',
+      exportDeadLetters: 'export the waiting dead letters of a group, for importMessages',
+    }),
+    ...from(() => require('../dead-letters/handle'), {
+      redriveDeadLetters: 'deliver the dead letters of a group again, or a selection of them',
+      discardDeadLetters: 'give up a selection of the dead letters of a group',
     }),
   ],
   Messages: [
@@ -212,6 +221,10 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
       exportConfigs: 'export configurations as JSON',
       exportMetrics: 'export metrics as JSON',
     }),
+    ...from(() => require('../export/export-messages'), {
+      exportMessages: 'export the messages of a topic, one JSON object per line',
+    }),
+    ...from(() => require('../export/import-messages'), { importMessages: 'send exported messages to a topic' }),
     ...from(() => require('../export/truncated-messages'), {
       exportTruncatedMessages: 'export messages truncated after a failover from a local store',
     }),

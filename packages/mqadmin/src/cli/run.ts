@@ -2,6 +2,7 @@ import { Command, CommanderError, Option } from 'commander';
 import { Admin } from '@batonmq/admin';
 import { codeOf, textOf } from '@batonmq/host';
 import { printable } from '../output/printable';
+import { ProgressLine } from '../output/progress-line';
 import { printView } from '../output/print-view';
 import { accessOf, environmentOf, type Access, type AccessFlags } from '@batonmq/admin-node';
 import { confirm } from './confirmation';
@@ -17,6 +18,8 @@ export interface Streams {
   drained?(): Promise<void>;
   /** Whether `out` is a terminal. Control characters in message bodies are escaped only then. Default: false. */
   readonly isTerminal?: boolean;
+  /** Whether `error` is a terminal. Progress is shown only then. Default: false. */
+  readonly isErrorTerminal?: boolean;
 }
 
 interface CommonOptions extends AccessFlags {
@@ -79,16 +82,18 @@ async function repeat(
   const nameServers =
     common.namesrvAddr ?? environment.machine.namesrvAddr ?? process.env['NAMESRV_ADDR'] ?? '127.0.0.1:9876';
   const admin = openAdmin(options, nameServers, access);
+  const context = contextOf(admin, nameServers, access, common, streams);
   try {
-    const context = contextOf(admin, nameServers, access, common, streams);
     for (;;) {
       const view = await command.run(context, options);
+      context.progress.clear();
       if (everyMs > 0 && !asJson && isTerminal) streams.out(CLEAR);
       await printView(view, { asJson, isCompact: everyMs > 0, isTerminal }, streams);
       if (everyMs <= 0) return view.failed === true ? ExitCode.FAILED : ExitCode.DONE;
       await new Promise((resolve) => setTimeout(resolve, everyMs));
     }
   } finally {
+    context.progress.clear();
     await admin.stop();
   }
 }
@@ -104,23 +109,35 @@ function openAdmin(options: Record<string, unknown>, nameServers: string, access
   });
 }
 
-const contextOf = (
+function contextOf(
   admin: Admin,
   nameServers: string,
   access: Access,
   common: CommonOptions,
   streams: Streams,
-): Context => ({
-  admin,
-  nameServers,
-  access,
-  confirmAction: (...what) =>
-    confirm(
-      what.map((line) => printable(line)),
-      { dryRun: common.dryRun === true, yes: common.yes === true },
-    ),
-  printNote: (line) => streams.error(`${printable(line)}\n`),
-});
+): Context {
+  const progress = new ProgressLine(streams.isErrorTerminal === true ? (text) => streams.error(text) : undefined);
+  const isDryRun = common.dryRun === true;
+  return {
+    admin,
+    nameServers,
+    access,
+    isTerminal: streams.isTerminal === true,
+    isDryRun,
+    progress,
+    confirmAction(...what) {
+      progress.clear();
+      return confirm(
+        what.map((line) => printable(line)),
+        { dryRun: isDryRun, yes: common.yes === true },
+      );
+    },
+    printNote(line) {
+      progress.clear();
+      streams.error(`${printable(line)}\n`);
+    },
+  };
+}
 
 function parserOf(name: string, description: string, command: Subcommand, streams: Streams): Command {
   const program = new Command(`mqadmin ${name}`)

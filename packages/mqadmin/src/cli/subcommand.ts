@@ -1,4 +1,5 @@
 import type { Admin } from '@batonmq/admin';
+import type { ProgressLine } from '../output/progress-line';
 import type { StreamedView, View } from '../output/view';
 import type { Access } from '@batonmq/admin-node';
 import type { Flags, ValuesOf } from './flags';
@@ -10,6 +11,12 @@ export interface Context {
   readonly nameServers: string;
   /** Credentials and TLS options for additional clients. */
   readonly access: Access;
+  /** Whether standard output is a terminal. */
+  readonly isTerminal: boolean;
+  /** For a command that shows its plan itself, instead of calling `confirmAction`. */
+  readonly isDryRun: boolean;
+  /** On standard error, if that is a terminal. It is cleared before any other text. */
+  readonly progress: ProgressLine;
   /**
    * Await this before a destructive action. Prompts on a terminal; with --dry-run the command ends here.
    * @param what the planned actions: `delete the topic orders from 10.0.0.1:10911`

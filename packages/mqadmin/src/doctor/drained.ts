@@ -43,12 +43,12 @@ function remarksOf(owed: Owed): string[] {
   const discarded = owed.discardedTransactions === 0 ? [] : [owed.discardedTransactions];
   return [
     ...deadLetters.map(
-      ({ group, topic, count }) =>
-        `will be lost: ${counted(count, 'dead letter')} of the group ${group}; deliver them with mqadmin redriveDeadLetters -g ${shellQuoted(group)}, or save them with mqadmin printMsg -t ${shellQuoted(topic)}`,
+      ({ group, count }) =>
+        `will be lost: ${counted(count, 'dead letter')} of the group ${group}; deliver them with mqadmin redriveDeadLetters -g ${shellQuoted(group)}, or save them with mqadmin exportDeadLetters -g ${shellQuoted(group)}`,
     ),
     ...discarded.map(
       (count) =>
-        `will be lost: ${counted(count, 'discarded transaction')}; save them with mqadmin printMsg -t TRANS_CHECK_MAX_TIME_TOPIC`,
+        `will be lost: ${counted(count, 'discarded transaction')}; save them with mqadmin exportMessages -t TRANS_CHECK_MAX_TIME_TOPIC`,
     ),
     ...unsubscribedBacklogs.map(
       ({ group, topic, count }) =>

@@ -1,4 +1,3 @@
-import { closeSync, openSync, writeSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { truncatedMessages } from '@batonmq/broker-store';
 import { ClientError, type Delivery } from '@batonmq/admin';
@@ -6,9 +5,7 @@ import { readDeliveries } from '@batonmq/admin/internals';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { flag, requiredText, text } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
-import { counted } from '../output/counted';
-import { messageJson } from '../output/message';
-import { streamed } from '../output/view';
+import { fileFlag, writeMessages } from './write-messages';
 
 /** The commit log may be in another directory, and a partial copy of a store may have only `cut-tail`. */
 const STORE_ENTRIES = ['commitlog', 'config/topics.json', 'cut-tail'];
@@ -22,9 +19,9 @@ export const exportTruncatedMessages = subcommand({
     store: requiredText('<directory>', 'storePathRootDir of the broker, which may be running'),
     topic: text('-t, --topic <name>', 'only messages of this topic'),
     missing: flag('-m, --missing', 'skip messages that the cluster has, for example from a retried send'),
-    file: text('-f, --file <file>', 'output file, one JSON object per line (default: standard output)'),
+    file: fileFlag,
   },
-  async run({ admin }, { store, topic, missing, file }) {
+  async run(context, { store, topic, missing, file }) {
     const host = nodeHost(silentLog);
     const root = resolve(store);
     // In any other directory, an empty result would read as if nothing had been lost.
@@ -34,27 +31,15 @@ export const exportTruncatedMessages = subcommand({
       });
     }
 
-    async function* selected(): AsyncGenerator<object> {
+    async function* selected(): AsyncGenerator<Delivery> {
       for (const record of truncatedMessages(host, root)) {
         for (const message of readDeliveries(record, '', host.compression)) {
           if (topic !== undefined && !isOf(topic, message)) continue;
-          if (!missing || !(await isThere(admin, message))) yield messageJson(message);
+          if (!missing || !(await isThere(context.admin, message))) yield message;
         }
       }
     }
-    if (file === undefined) return streamed(selected(), (json) => json, JSON.stringify);
-
-    const out = openSync(file, 'w');
-    let count = 0;
-    try {
-      for await (const json of selected()) {
-        writeSync(out, `${JSON.stringify(json)}\n`);
-        count++;
-      }
-    } finally {
-      closeSync(out);
-    }
-    return { json: { file, count }, lines: [`${counted(count, 'message')} written to ${file}`] };
+    return writeMessages(context, selected(), file);
   },
 });
 

@@ -1,7 +1,8 @@
 import { ClientError, type Delivery } from '@batonmq/admin';
+import { messageJson } from '@batonmq/admin/internals';
 import { requiredText, requiredInteger, text, time, integer, integerOr, trueOrFalse } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
-import { bodyText, messageJson } from '../output/message';
+import { bodyText } from '../output/message';
 import { streamed, table, type Line, type StreamedView } from '../output/view';
 import { readSpans, spanOf, spansOf } from './queue-spans';
 

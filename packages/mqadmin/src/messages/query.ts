@@ -1,8 +1,8 @@
 import { ClientError, type Delivery, type KeySearch } from '@batonmq/admin';
-import { isHeldFor } from '@batonmq/admin/internals';
+import { isHeldFor, messageJson } from '@batonmq/admin/internals';
 import { flag, requiredText, requiredInteger, text, time, integerOr, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
-import { messageJson, messagesView } from '../output/message';
+import { messagesView } from '../output/message';
 import { jsonLines, table, timeText, type View } from '../output/view';
 import { trackedView } from './track';
 

@@ -1,5 +1,6 @@
-import type { Admin, Delivery } from '@batonmq/admin';
+import { ClientError, type Admin, type Delivery } from '@batonmq/admin';
 import { mapLimited, type RoutedQueue } from '@batonmq/admin/internals';
+import { timeText } from '../output/view';
 
 /** The offsets of a queue from `from` up to, but not including, `to`. */
 export interface QueueSpan {
@@ -14,8 +15,15 @@ interface Period {
   readonly end: number | undefined;
 }
 
-/** What a queue has now of a period. */
+/** What a queue has now of a period. @throws ClientError BAD_OPTION if the period ends before it begins */
 export async function spanOf({ messages }: Admin, queue: RoutedQueue, { begin, end }: Period): Promise<QueueSpan> {
+  if (begin !== undefined && end !== undefined && begin > end) {
+    const found = `${timeText(begin)} to ${timeText(end)}`;
+    throw new ClientError('BAD_OPTION', `expected a period that begins before it ends, found ${found}`, {
+      hint: 'swap the two times',
+    });
+  }
+
   const { minOffset, maxOffset } = await messages.range(queue);
   const from = begin === undefined ? minOffset : await messages.offsetAt(queue, begin);
   const to = end === undefined ? maxOffset : Math.min(maxOffset, await messages.offsetAt(queue, end + 1));

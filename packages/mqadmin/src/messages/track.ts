@@ -1,7 +1,7 @@
 import type { Admin, Delivery, MessageTrack, Whereabouts } from '@batonmq/admin';
-import { isHeldFor } from '@batonmq/admin/internals';
+import { isHeldFor, messageJson } from '@batonmq/admin/internals';
 import { textOf } from '@batonmq/host';
-import { messageJson, messagesView } from '../output/message';
+import { messagesView } from '../output/message';
 import { table, timeText, type View } from '../output/view';
 
 function reasonText({ explanation, attempt, dueMs, detail }: Whereabouts): string {

@@ -17,16 +17,28 @@ export async function writeAll(texts: AsyncIterable<string>, sink: TextSink): Pr
   const flush = (): void => {
     clearImmediate(pendingFlush);
     pendingFlush = undefined;
-    if (chunk !== '') sink.out(chunk);
+    const text = chunk;
     chunk = '';
+    if (text !== '') sink.out(text);
+  };
+
+  // A timer's exception would end the process.
+  const failures: unknown[] = [];
+  const flushWhileIdle = (): void => {
+    try {
+      flush();
+    } catch (error) {
+      failures.push(error);
+    }
   };
 
   let sinceWait = 0;
   try {
     for await (const text of texts) {
+      if (failures.length > 0) break;
       chunk += text;
       sinceWait += text.length;
-      pendingFlush ??= setImmediate(flush);
+      pendingFlush ??= setImmediate(flushWhileIdle);
       if (sinceWait < CHUNK_CHARACTERS) continue;
       sinceWait = 0;
       flush();
@@ -35,4 +47,5 @@ export async function writeAll(texts: AsyncIterable<string>, sink: TextSink): Pr
   } finally {
     flush();
   }
+  if (failures.length > 0) throw failures[0];
 }

@@ -1,22 +1,15 @@
 import type { Delivery } from '@batonmq/admin';
+import { exactText, messageJson } from '@batonmq/admin/internals';
 import { timeText, type Line, type View } from './view';
-
-const isText = (body: Buffer): boolean => Buffer.from(body.toString('utf8'), 'utf8').equals(body);
 
 /** @param format default: text where the body is text, else hex */
 export function bodyText(body: Buffer, format?: string): string {
-  const wanted = format?.toLowerCase() ?? (isText(body) ? 'utf-8' : 'hex');
+  const wanted = format?.toLowerCase() ?? (exactText(body) === undefined ? 'hex' : 'utf-8');
   if (wanted === 'utf-8' || wanted === 'utf8') return body.toString('utf8');
   if (wanted === 'hex' || wanted === 'base64' || wanted === 'latin1' || wanted === 'ascii') {
     return body.toString(wanted);
   }
   return new TextDecoder(wanted).decode(body);
-}
-
-/** Converts a message for JSON output: a UTF-8 body as `body`, any other as `bodyHex`. */
-export function messageJson({ body, properties, ...rest }: Delivery, withBody = true): object {
-  const content = isText(body) ? { body: body.toString('utf8') } : { bodyHex: body.toString('hex') };
-  return { ...rest, properties: Object.fromEntries(properties), ...(withBody ? content : {}) };
 }
 
 /** With RocketMQ's labels. */

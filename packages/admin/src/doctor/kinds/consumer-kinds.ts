@@ -50,7 +50,7 @@ export const CONSUMER_KINDS = {
     section: 'growing-lag',
     what: '{count} {count|message|messages} of the group {group} {count|is|are} in the dead-letter queue',
     why: 'they are no longer retried',
-    remedy: '{$showDeadLetters}; fix the cause; then {$redrive}',
+    remedy: '{$showDeadLetters}; fix the cause; then {$redrive}; to give them up: {$discardDeadLetters}',
   },
   'group-disabled': {
     severity: 'minor',

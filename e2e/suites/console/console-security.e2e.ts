@@ -224,7 +224,7 @@ interopSuite('the web console on a cluster with access control', ['chromium'], (
     for (const [path, text] of Object.entries({ ...views, ...more })) {
       await tab.page.goto(`/${path}`);
       await tab.sees(text);
-      expect(await tab.page.locator('main button:not(th button)').count()).toBe(0);
+      expect(await tab.page.locator('main button:not(th button, .search-form button)').count()).toBe(0);
     }
     await tab.check('read-only');
     expect(await tryEverything(tab)).toEqual(allAre('READ_ONLY'));

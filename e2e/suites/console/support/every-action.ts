@@ -14,6 +14,7 @@ export const everyAction = (brokerId: number, masterEpoch: number) => ({
   sendMessage: { topic: 'orders', body: 'forged', keys: [], properties: {}, trace: false },
   // Without a topic, a redrive ends before it needs a permission, because no member of the group is online.
   redrive: { group: 'refunds', max: 1, topic: 'payments' },
+  discardDeadLetters: { group: 'refunds', max: 1 },
   createUser: { username: 'new', password: 'new', userType: 'Normal' },
   updateUser: { username: 'admin', userType: 'Normal', userStatus: 'disable' },
   deleteUser: { username: 'admin' },

@@ -128,6 +128,12 @@ export function groupTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
     );
 
     shop().isRepaired = true;
+    await tab.page.getByLabel('Last error contains').fill('gateway');
+    await tab.page.keyboard.press('Enter');
+    await tab.sees('Nothing matches the search.');
+    await tab.page.getByLabel('Last error contains').fill('declined');
+    await tab.page.keyboard.press('Enter');
+    await tab.sees('1–3 of 3');
     await tab.begin('Redrive', { 'Number of messages': '2' });
     await tab.check('dead-letters-redrive');
     expect(await tab.confirm()).toBe('Messages redriven: 2');
@@ -136,5 +142,25 @@ export function groupTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
     await tab.sees('No dead letters');
     await soon('the consumer gets them', () => expect([...shop().refunded].sort()).toEqual([...bodies].sort()));
     expect(await cluster.admin.deadLetters.count('refunds')).toBe(0);
+  });
+
+  it('discards one dead letter, and then the others', async () => {
+    const { tab, cluster } = scene;
+    shop().isRepaired = false;
+    for (const body of ['fraud 1', 'fraud 2', 'fraud 3']) await shop().producer.send({ topic: 'payments', body });
+    await soon('the letters', async () => expect(await cluster.admin.deadLetters.count('refunds')).toBe(3));
+    await tab.page.goto('/dead-letters/refunds');
+    await tab.sees('1–3 of 3');
+    const listed = async () => (await tab.rows('Messages')).map((row) => row[5]);
+    const [first, second, third] = await listed();
+
+    const row = tab.page.getByRole('row').filter({ hasText: second });
+    await row.getByRole('button', { name: 'Discard the letter' }).click();
+    await tab.check('dead-letters-discard');
+    expect(await tab.confirm()).toBe('Messages discarded: 1');
+    await soon('the others stay', async () => expect(await listed()).toEqual([first, third]));
+    expect(await tab.perform('Discard')).toBe('Messages discarded: 2');
+    await tab.sees('No dead letters');
+    expect(shop().refunded).toHaveLength(3);
   });
 }

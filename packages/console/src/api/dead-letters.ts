@@ -1,19 +1,44 @@
-import type { Admin } from '@batonmq/admin';
+import type { Admin, DeadLetterSelection } from '@batonmq/admin';
+import { formatMessageLine, hasCondition } from '@batonmq/admin/internals';
 import { DLQ_PREFIX } from '@batonmq/message';
 import * as v from 'valibot';
 import { ConsoleError } from '../errors';
-import { count, endpoint, name } from './endpoint';
-import { rowOf, viewOf, type MessageRow } from './message-view';
+import { count, endpoint, name, text } from './endpoint';
+import { rowOf, type MessageRow } from './message-view';
 import { pageInput, pageNames, pageOf } from './paging';
 
 const MAX_LISTED = 100;
 /** Keeps a request shorter than the timeouts of browsers and proxies. */
-const MAX_REDRIVEN = 10_000;
-const ofGroup = v.strictObject({ group: name });
-/**
- * The redrives in progress, of all users. A second one would start at the same offset and deliver each message twice.
- */
-const redrives = new Set<string>();
+const MAX_HANDLED = 10_000;
+const selected = {
+  group: name,
+  id: v.optional(text),
+  key: v.optional(text),
+  reason: v.optional(text),
+  beginMs: v.optional(count),
+  endMs: v.optional(count),
+};
+const ofSelected = v.strictObject(selected);
+const handled = { ...selected, max: v.pipe(count, v.minValue(1), v.maxValue(MAX_HANDLED)) };
+/** The groups that are being worked on, for all users. A second request would wait for longer than its browser. */
+const busyGroups = new Set<string>();
+
+const selectionOf = ({ id, key, reason, beginMs, endMs }: v.InferOutput<typeof ofSelected>): DeadLetterSelection => ({
+  ids: id === undefined ? undefined : [id],
+  key,
+  reason,
+  beginMs,
+  endMs,
+});
+
+async function exclusively(admin: Admin, group: string, work: () => Promise<number>): Promise<number> {
+  const key = `${admin.nameServers.addresses.join()} ${group}`;
+  if (busyGroups.has(key)) {
+    throw new ConsoleError('CONFLICT', `the dead letters of ${group} are being redriven or discarded`);
+  }
+  busyGroups.add(key);
+  return work().finally(() => busyGroups.delete(key));
+}
 
 /** Includes the groups that have only slaves, because the progress of redrives is read from masters. */
 async function unavailable({ views }: Admin): Promise<string[]> {
@@ -37,39 +62,43 @@ export const deadLetterQueries = {
     return { items: await Promise.all(counted), unreachable: except };
   }),
 
-  /** The first ones that were not redriven, in the order in which they would be. */
-  deadLetters: endpoint(ofGroup, async ({ admin }, { group }) => {
+  /** The first selected ones, in the order in which they would be redriven, each with the time at which it failed. */
+  deadLetters: endpoint(ofSelected, async ({ admin }, input, signal) => {
+    const { group } = input;
+    const selection = selectionOf(input);
+    const isSelective = hasCondition(selection);
     const except = await unavailable(admin);
     const items: MessageRow[] = [];
-    for await (const message of admin.previews.deadLetters.read(group, { except })) {
-      if (items.push(rowOf(DLQ_PREFIX + group, message)) === MAX_LISTED) break;
+    let found = 0;
+    for await (const letter of admin.previews.deadLetters.read(group, { ...selection, except })) {
+      if (found < MAX_LISTED) items.push({ ...rowOf(DLQ_PREFIX + group, letter), storeTimestamp: letter.deadSinceMs });
+      found++;
+      if (isSelective ? signal?.aborted === true : found === MAX_LISTED) break;
     }
-    const total = await admin.deadLetters.count(group, { except });
-    return { items, total, unreachable: except, maxRedriven: MAX_REDRIVEN };
+    const total = isSelective ? found : await admin.deadLetters.count(group, { except });
+    return { items, total, unreachable: except, maxHandled: MAX_HANDLED };
   }),
 };
 
 export const deadLetterActions = {
-  redrive: endpoint(
-    v.strictObject({
-      group: name,
-      max: v.pipe(count, v.minValue(1), v.maxValue(MAX_REDRIVEN)),
-      topic: v.optional(name),
-    }),
-    async ({ admin }, { group, ...options }) => {
-      const key = `${admin.nameServers.addresses.join()} ${group}`;
-      if (redrives.has(key)) throw new ConsoleError('CONFLICT', `the dead letters of ${group} are being redriven`);
-      redrives.add(key);
-      return { redriven: await admin.deadLetters.redrive(group, options).finally(() => redrives.delete(key)) };
-    },
-  ),
+  redrive: endpoint(v.strictObject({ ...handled, topic: v.optional(name) }), async ({ admin }, input) => {
+    const { group, max, topic } = input;
+    const redrive = (): Promise<number> => admin.deadLetters.redrive(group, { ...selectionOf(input), max, topic });
+    return { redriven: await exclusively(admin, group, redrive) };
+  }),
+
+  discardDeadLetters: endpoint(v.strictObject(handled), async ({ admin }, input) => {
+    const { group, max } = input;
+    const discard = (): Promise<number> => admin.deadLetters.discard(group, { ...selectionOf(input), max, all: true });
+    return { discarded: await exclusively(admin, group, discard) };
+  }),
 };
 
-/** One line of JSON for each dead letter that was not redriven, with its whole body. */
-export const exportDeadLetters = endpoint(ofGroup, async ({ admin }, { group }) => linesOf(admin, group));
+/** One line of JSON for each selected dead letter, with its whole body. `mqadmin importMessages` reads them. */
+export const exportDeadLetters = endpoint(ofSelected, async ({ admin }, input) =>
+  linesOf(admin, input.group, selectionOf(input)),
+);
 
-async function* linesOf({ deadLetters }: Admin, group: string): AsyncGenerator<string> {
-  for await (const message of deadLetters.read(group)) {
-    yield `${JSON.stringify(viewOf(DLQ_PREFIX + group, message, Infinity))}\n`;
-  }
+async function* linesOf({ deadLetters }: Admin, group: string, selection: DeadLetterSelection): AsyncGenerator<string> {
+  for await (const letter of deadLetters.read(group, selection)) yield `${formatMessageLine(letter)}\n`;
 }

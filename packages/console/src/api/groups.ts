@@ -98,7 +98,10 @@ export const groupActions = {
   deleteGroup: endpoint(v.strictObject({ name }), async (workspace, { name }) => {
     const { admin } = workspace;
     if (name === 'TOOLS_CONSUMER') {
-      throw new ConsoleError('BAD_REQUEST', `the offsets of ${name} record which dead letters were redriven`);
+      throw new ConsoleError(
+        'BAD_REQUEST',
+        `the offsets of ${name} record which dead letters were redriven or discarded`,
+      );
     }
     const masters = await mastersWith(workspace, name);
     await applyToEach(masters, ({ address }) => admin.groups.delete(address, name, true));

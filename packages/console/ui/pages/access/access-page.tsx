@@ -9,7 +9,7 @@ import { formatList } from '../../format';
 import { t } from '../../i18n';
 import { useUrlState } from '../../links';
 import { PolicyForm, UserForm, type Accounts } from './access-forms';
-import { useActionColumn } from './action-column';
+import { useActionColumn } from '../../components/action-column';
 import { Enforcement } from './enforcement';
 import { Quotas } from './quotas';
 

@@ -7,7 +7,7 @@ import { Empty } from '../../components/states';
 import { Table } from '../../components/table';
 import { t } from '../../i18n';
 import type { Accounts } from './access-forms';
-import { useActionColumn } from './action-column';
+import { useActionColumn } from '../../components/action-column';
 
 type Quota = NonNullable<Accounts['quotas']>[number];
 

@@ -39,7 +39,7 @@ export function DeadLetterGroupsPage() {
                   cell: ({ name }) => <Link href={links.deadLetters(name)}>{name}</Link>,
                 },
                 {
-                  header: t('Not redriven'),
+                  header: t('Waiting'),
                   cell: ({ name }) => formatNumber(byName(counts, name)?.count),
                   className: 'number',
                 },

@@ -16,10 +16,12 @@ export function MessageTable({
   rows,
   empty,
   extra = [],
+  actions = [],
 }: {
   rows: readonly MessageRow[];
   empty: ReactNode;
   extra?: Column<MessageRow>[];
+  actions?: Column<MessageRow>[];
 }) {
   return (
     <Table
@@ -53,6 +55,7 @@ export function MessageTable({
           cell: ({ bytes }) => (bytes === undefined ? '–' : formatBytes(bytes)),
           className: 'number',
         },
+        ...actions,
       ]}
     />
   );

@@ -1,6 +1,6 @@
-import { useSession } from '../../api';
-import type { Column } from '../../components/table';
-import { t } from '../../i18n';
+import { useSession } from '../api';
+import type { Column } from './table';
+import { t } from '../i18n';
 
 /** The column of a row's actions, unless the console is read-only. */
 export function useActionColumn<Row>(cell: Column<Row>['cell']): Column<Row>[] {

@@ -31,8 +31,7 @@ interopSuite('the web console in Chromium', ['chromium'], () => {
   it('starts with the findings of doctor', async () => {
     await scene.tab.page.goto('/');
     await scene.tab.sees('Checked brokers: 3, controllers: 3, name servers: 3, consumer groups: 0.');
-    await scene.tab.sees('Only warnings found');
-    await scene.tab.sees('can lose acknowledged messages');
+    await scene.tab.sees('No problems found');
     expect(await scene.tab.card('Health').innerText()).not.toContain('holds the whole SyncStateSet');
     await scene.tab.check('overview');
   });

@@ -14,11 +14,13 @@ describe('the catalog', () => {
     expect([...standardRequests.keys()].sort()).toEqual(Object.values(RequestCode).sort());
   });
 
-  it('requires a permission for everything but replies', () => {
+  it('requires a permission for everything but replies, and questions about the own rights', () => {
     const free = [...standardRequests.values()].filter(
       ({ permissions }) => permissions === 'authenticated' || permissions.length === 0,
     );
-    expect(free).toEqual([Requests.SendReplyMessage, Requests.SendReplyMessageV2]);
+    expect(new Set(free)).toEqual(
+      new Set([Requests.SendReplyMessage, Requests.SendReplyMessageV2, Requests.CheckPermission]),
+    );
   });
 
   it('rejects a second declaration of a code', () => {

@@ -42,9 +42,7 @@ function cluster() {
       find: async () => locations(),
       haStatus: at(() => ({})),
       status: at((_, address) => new Map([['commitLogMaxOffset', address === 'a:0' ? '900' : '600']])),
-      consumeStats: at((name) => ({
-        consumeStatsList: [{ billing: [{ offsetTable: new Map([[queueOf(name), offsets()]]) }] }],
-      })),
+      lagSums: at(() => [{ group: 'billing', topic: 'orders', lag: state.end - state.consumerOffset }]),
     },
     topics: {
       route: async () => ({ brokers: new Set(names) }),

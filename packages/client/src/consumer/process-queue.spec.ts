@@ -43,3 +43,11 @@ describe('ProcessQueue', () => {
     );
   });
 });
+
+it('takes back a batch that has more messages than a call has room for arguments', () => {
+  const processQueue = new ProcessQueue(0, new MemoryBudget(100, () => 0));
+  const entries = Array.from({ length: 200_000 }, (_, queueOffset) => ({ message: { queueOffset } }));
+  processQueue.putBack(entries.slice(1) as never);
+  processQueue.putBack(entries.slice(0, 1) as never);
+  expect(processQueue.head).toBe(entries[0]!.message);
+});

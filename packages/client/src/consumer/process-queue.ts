@@ -23,7 +23,7 @@ export class ProcessQueue {
   /** The size of the next message, as far as it is known; 0 if the queue has been read to its end. */
   expectedBytes = 0;
   private isDiscarded = false;
-  private readonly waiting: Entry[] = [];
+  private waiting: Entry[] = [];
   /** The sizes of waiting and running messages, by ascending offset. */
   private readonly open = new Map<number, number>();
   private openBytes = 0;
@@ -125,7 +125,7 @@ export class ProcessQueue {
 
   /** Returns taken messages to the front, for a retry. */
   putBack(entries: readonly Entry[]): void {
-    this.waiting.unshift(...entries);
+    this.waiting = entries.concat(this.waiting);
   }
 
   begin(offset: number, bytes: number): void {

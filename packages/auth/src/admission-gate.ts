@@ -62,6 +62,8 @@ export class AdmissionGate implements PeerGate {
 
     const scope = this.scopeOf();
     if (scope.kind === 'everyone' || isIn(this.ownInterfaces().addresses)) return undefined;
+    // A socket that its client has already reset has no address, and is no reason for a warning.
+    if (address.length === 0) return 'the address of this connection is unknown';
     if (scope.kind === 'machine') return this.refuse(ip, scope.kind);
     if (isIn(NOT_PUBLIC) || isIn(this.ownInterfaces().subnets) || isIn(rangesOf(scope.named))) return undefined;
 

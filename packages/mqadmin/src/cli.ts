@@ -6,8 +6,9 @@ import { main } from './main';
 
 // The reader may close the pipe early: mqadmin topicList | head
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  if (error.code !== 'EPIPE') throw error;
-  process.exit(0);
+  if (error.code === 'EPIPE') process.exit(0);
+  process.stderr.write(`mqadmin: the output is incomplete, because it could not be written: ${error.message}\n`);
+  process.exit(1);
 });
 
 void main(process.argv.slice(2), {

@@ -62,6 +62,27 @@ it('lists each queue of a broker, and of a group, exactly once over several page
   expect([(await call(next)).code, (await call(next)).code]).toEqual([ResponseCode.SUCCESS, ResponseCode.SYSTEM_ERROR]);
 });
 
+it('reports the whole lag of a group that reads more LMQs than one response or the metrics have', async () => {
+  const COUNT = 10_100;
+  const { cluster, admin, producer, run } = await clientFixture({
+    brokerProperties: { enableLmq: 'true', enableMultiDispatch: 'true' },
+  });
+  const { address, service } = cluster.master!;
+  await run(admin.groups.save(address, { groupName: 'devices' }));
+  const names = range(COUNT).map((at) => `%LMQ%device-${at}`);
+  for (let at = 0; at < COUNT; at += 100) {
+    const properties = { INNER_MULTI_DISPATCH: names.slice(at, at + 100).join(',') };
+    await run(producer.send({ topic: 'orders', body: 'x', properties }));
+  }
+  for (const name of names) service!.core.offsets.commit(name, 'devices', 0, 0);
+  await cluster.world.run(1000);
+
+  const listed = (await run(admin.views.groups())).items.find(({ name }) => name === 'devices');
+  expect(listed).toMatchObject({ lag: COUNT, queues: COUNT, topics: ['%LMQ%*'] });
+  expect((await run(admin.lag.atBroker(address))).totalDiff).toBe(COUNT);
+  expect((await run(admin.lag.of('devices'))).lag).toBe(COUNT);
+});
+
 it('gets all queues of a group from a proxy that merges the responses of two replica groups', async () => {
   const relayed = await RelayedCluster.start();
   const { cluster } = relayed;

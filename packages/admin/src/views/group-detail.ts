@@ -10,6 +10,9 @@ import { lagOf } from '../lag';
 import { queueKey, withObservedWaits } from '../queue-waits';
 import { collect, type Reachability } from './reachability';
 
+/** Each takes a request, and a group may read a million LMQs. The age in further topics stays unknown. */
+const MAX_TIMED_TOPICS = 1000;
+
 /** A group's backlog in one queue. */
 export interface QueueDetail extends QueueProgress {
   /** In messages. */
@@ -120,7 +123,7 @@ export function readMembers(
 async function withDelays({ groups }: AdminApis, address: string, group: string, queues: readonly QueueProgress[]) {
   const lagging = new Set(queues.filter((queue) => lagOf([queue]) > 0).map(({ topic }) => topic));
   const delays = new Map(
-    await mapLimited(lagging, async (topic) => {
+    await mapLimited([...lagging].slice(0, MAX_TIMED_TOPICS), async (topic) => {
       const ofTopic = await groups.delaysAt(address, group, topic).catch((error: unknown) => {
         if (responseCodeOf(error) !== ResponseCode.TOPIC_NOT_EXIST) throw error;
       });

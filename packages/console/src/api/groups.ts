@@ -6,6 +6,8 @@ import { count, endpoint, name, text } from './endpoint';
 import { pageInput, pageNames, pageOf } from './paging';
 import { allMasters, applyToEach, hasSettings, mastersOfTopic } from './targets';
 
+/** Of a group with more, those with the largest lag are shown. */
+const MAX_QUEUES = 5000;
 const settings = {
   consumeEnable: v.boolean(),
   consumeBroadcastEnable: v.boolean(),
@@ -61,7 +63,11 @@ export const groupQueries = {
     const committedTps = workspace.commitRates.rateOf(name);
     const { views } = workspace.admin;
     const warnings = views.groupWarnings(name, detail, config).map((warning) => ({ ...warning, isWarning: true }));
-    return { ...detail, config, committedTps, findings: [...views.groupFindings(name, detail), ...warnings] };
+    const findings = [...views.groupFindings(name, detail), ...warnings];
+    const queueCount = detail.queues.length;
+    const queues =
+      queueCount > MAX_QUEUES ? detail.queues.toSorted((a, b) => b.lag - a.lag).slice(0, MAX_QUEUES) : detail.queues;
+    return { ...detail, queues, queueCount, config, committedTps, findings };
   }),
 
   resetPreview: endpoint(resetInput, async (workspace, { group, topic, to }) => {

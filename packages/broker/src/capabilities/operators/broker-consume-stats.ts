@@ -1,10 +1,12 @@
+import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { brokerAddresses } from '@batonmq/config';
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import { PAGE_ROWS, Requests, type LagSum } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
-import { LRUCache } from 'lru-cache';
+import type { RequestRouter } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { Backlogs } from '../../core/offsets/backlogs';
 import { ReportSize } from '../../core/offsets/report-size';
+import { UnfinishedReports } from '../../core/offsets/unfinished-reports';
 
 type Deps = Pick<
   BrokerCore,
@@ -36,10 +38,10 @@ interface Report {
   readonly rest: Iterator<Pair, void>;
 }
 
-/** A reader can stop at any page, so the report that has waited longest makes room. */
-const MAX_UNFINISHED = 64;
 /** Adding a queue to a sum takes about this share of the time of a row. */
 const ROWS_PER_SUMMED_QUEUE = 1 / 16;
+/** In sums, it stands for all LMQs of a group, which may have a million. */
+const ALL_LMQS = '%LMQ%*';
 
 /**
  * Reports the lag of all groups (broker.md 11).
@@ -47,34 +49,32 @@ const ROWS_PER_SUMMED_QUEUE = 1 / 16;
  */
 export function brokerConsumeStats(router: RequestRouter, core: Deps): void {
   const { host, config, store, topics } = core;
-  /** By the token of the next page. It is valid once, so that a repeated request cannot skip a page. */
-  const unfinished = new LRUCache<string, Report>({ max: MAX_UNFINISHED });
+  const unfinished = new UnfinishedReports<Report>(host.random);
 
-  function reportAt(token: string | undefined): Report {
-    if (!token) {
-      const backlogs = new Backlogs(core);
-      return { backlogs, rest: backlogs.all() };
-    }
-    const report = unfinished.get(token);
-    if (unfinished.delete(token) && report !== undefined) return report;
-    throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'this broker no longer has that report; ask again');
+  function begin(isPaged: boolean): Report {
+    const backlogs = new Backlogs(core);
+    return { backlogs, rest: backlogs.all({ withAllLmqs: isPaged }) };
   }
 
   router.handle(
     Requests.GetBrokerConsumeStats,
     core.loadWaits.reporting(async ({ header, reply }) => {
-      const report = reportAt(header.page);
+      const report = header.page ? unfinished.take(header.page) : begin(header.isPaged === true);
       const page = new Page(core, header.withBacklog === true);
       let next = '';
+      let pauseAt = PAGE_ROWS;
       for (let step = report.rest.next(); !step.done; step = report.rest.next()) {
         const settings = topics.get(step.value.topic);
         if (settings === undefined || (header.isOrder && !settings.order)) page.rows += ROWS_PER_SUMMED_QUEUE;
         else if (header.asSums) page.addSum(step.value);
         else page.addRows(step.value);
-        if (!header.isPaged || page.rows < PAGE_ROWS) continue;
-        next = host.random.bytes(16).toString('hex');
-        unfinished.set(next, report);
-        break;
+        if (page.rows < pauseAt) continue;
+        if (header.isPaged) {
+          next = unfinished.keep(report);
+          break;
+        }
+        pauseAt = page.rows + PAGE_ROWS;
+        await yieldToEventLoop(host.timers);
       }
 
       await store.reads.forEach(page.timeReads, (read) => read());
@@ -84,7 +84,7 @@ export function brokerConsumeStats(router: RequestRouter, core: Deps): void {
         brokerAddr: brokerAddresses(config).address,
         totalDiff: page.lag + unlisted,
         totalInflightDiff: page.inflight,
-        sums: header.asSums ? page.sums : undefined,
+        sums: header.asSums ? [...page.sums.values()] : undefined,
         nextPage: header.isPaged ? next : undefined,
       };
       return reply({}, body);
@@ -94,7 +94,8 @@ export function brokerConsumeStats(router: RequestRouter, core: Deps): void {
 
 class Page {
   readonly byGroup = new Map<string, object[]>();
-  readonly sums: LagSum[] = [];
+  /** By `topic@group`. */
+  readonly sums = new Map<string, LagSum>();
   /** They complete the rows, and may have to wait for the disk. */
   readonly timeReads: (() => void)[] = [];
   /** The work so far. */
@@ -111,17 +112,20 @@ class Page {
   }
 
   addSum({ topic, group, queues }: Pair): void {
-    const sum = { group, topic, lag: 0, committed: 0, queues: 0 };
+    const name = isLmqTopic(topic) ? ALL_LMQS : topic;
+    const key = `${name}@${group}`;
+    const sum = { group, topic: name, lag: 0, committed: 0, queues: 0, ...this.sums.get(key) };
+    const queuesBefore = sum.queues;
     for (const [queueId, offset] of queues) {
       const backlog = this.core.lag.of({ topic, group, queueId }, offset);
       sum.lag += backlog.lag;
       sum.committed += offset;
       sum.queues += 1;
+      this.lag += backlog.lag;
       this.inflight += backlog.inflight;
     }
-    this.lag += sum.lag;
-    this.rows += Math.max(1, sum.queues * ROWS_PER_SUMMED_QUEUE);
-    this.sums.push(sum);
+    this.rows += Math.max(1, (sum.queues - queuesBefore) * ROWS_PER_SUMMED_QUEUE);
+    this.sums.set(key, sum);
   }
 
   /** @throws RequestRejected if the page would not fit in a response */
@@ -129,7 +133,6 @@ class Page {
     const { store, config, lag, rates, traffic } = this.core;
     const offsetTable = new Map<object, object>();
     for (const [queueId, consumerOffset] of queues) {
-      this.size.addQueues(topic, 1);
       const backlog = lag.of({ topic, group, queueId }, consumerOffset);
       this.lag += backlog.lag;
       this.inflight += backlog.inflight;
@@ -141,12 +144,14 @@ class Page {
         pullOffset: consumerOffset,
         backlog: this.withBacklog ? backlog : undefined,
       };
+      this.size.addRow(topic, queueId, row);
       offsetTable.set({ brokerName: config.brokerName, queueId, topic }, row);
       this.timeReads.push(() => {
         if (consumerOffset > 0) row.lastTimestamp = store.timeAt(topic, queueId, consumerOffset - 1);
       });
     }
 
+    this.size.addTable();
     this.rows += offsetTable.size;
     if (!this.byGroup.has(group)) this.byGroup.set(group, []);
     this.byGroup.get(group)?.push({ consumeTps: rates.perSecond(traffic.given.get(topic, group)), offsetTable });

@@ -61,12 +61,10 @@ export class Backlogs {
     return isWanted(topic) || (topic.startsWith(retryTopic) && isWanted(topic.slice(retryTopic.length + 1)));
   }
 
-  /** The topics that count for one group. */
-  topicsOf(group: string): string[] {
-    return [
-      ...this.core.offsets.topicsOf(group).filter((topic) => this.counts(topic, group)),
-      ...this.unservedTopics(group),
-    ];
+  /** The topics that count for one group. They are found on demand, because it may read a million LMQs. */
+  *topicsOf(group: string): IterableIterator<string> {
+    for (const topic of this.core.offsets.eachTopicOf(group)) if (this.counts(topic, group)) yield topic;
+    yield* this.unservedTopics(group);
   }
 
   /** Where the backlog of a group without an offset begins. */
@@ -74,10 +72,13 @@ export class Backlogs {
     return Math.max(0, this.core.queues.minOffsetInQueue(topic, queueId));
   }
 
-  /** Yields every pair of topic and group that counts, with the offset at which the backlog of each queue begins. */
-  *all(): ReturnType<ConsumerOffsets['all']> {
+  /**
+   * Yields every pair of topic and group that counts, with the offset at which the backlog of each queue begins.
+   * @param withAllLmqs for a report in pages. Any other has only the first pairs of LMQs
+   */
+  *all({ withAllLmqs = false } = {}): ReturnType<ConsumerOffsets['all']> {
     const { clients, offsets, popSubscriptions } = this.core;
-    for (const { topic, group, queues } of offsets.all(this.limit(MAX_REPORTED_LMQ_PAIRS))) {
+    for (const { topic, group, queues } of offsets.all(withAllLmqs ? Infinity : this.limit(MAX_REPORTED_LMQ_PAIRS))) {
       if (isInternalGroup(group) || !this.counts(topic, group)) continue;
       const unstarted = this.unstartedQueues(topic, group);
       yield { topic, group, queues: unstarted.length === 0 ? queues : [...queues, ...unstarted] };

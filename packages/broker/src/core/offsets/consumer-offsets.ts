@@ -227,7 +227,11 @@ export class ConsumerOffsets {
 
   /** Topics a group has offsets for. */
   topicsOf(group: string): string[] {
-    return Array.from(this.byGroup.of(group), (key) => key.slice(0, -group.length - 1));
+    return [...this.eachTopicOf(group)];
+  }
+
+  *eachTopicOf(group: string): IterableIterator<string> {
+    for (const key of this.byGroup.of(group)) yield key.slice(0, -group.length - 1);
   }
 
   groupsOf(topic: string): string[] {

@@ -1,12 +1,13 @@
 import { brokerAddresses } from '@batonmq/config';
 import { PAGE_ROWS, Requests, originalTopic, type QueueBacklog } from '@batonmq/protocol';
 import type { OwnTrend } from '../../core/symptoms/consumer-waits';
-import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type RequestHeader, type RequestRouter } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { isMarkGroup } from '../../core/space/mark-groups';
 import { offlineBroadcasters } from '../../core/space/reader-marks';
 import { Backlogs } from '../../core/offsets/backlogs';
 import { ReportSize } from '../../core/offsets/report-size';
+import { UnfinishedReports } from '../../core/offsets/unfinished-reports';
 
 export type StatsRequestDeps = Pick<
   BrokerCore,
@@ -41,9 +42,6 @@ interface ConsumeRow {
   trend?: OwnTrend | undefined;
 }
 
-/** Each page sorts them. Only a group that reads LMQs can have more. */
-const MAX_PAGED_TOPICS = 150_000;
-
 /**
  * Registers the handlers for topic and consumer group statistics (broker.md 11).
  * @source AdminBrokerProcessor
@@ -51,6 +49,7 @@ const MAX_PAGED_TOPICS = 150_000;
 export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps): void {
   const { store, topics, offsets, clients, traffic, rates, symptoms, loadWaits } = deps;
   const { brokerName } = deps.config;
+  const unfinished = new UnfinishedReports<GroupReport>(deps.host.random);
 
   /** Store time of the message before `offset`; 0 if it has expired. */
   const timeBefore = (topic: string, queueId: number, offset: number): number =>
@@ -79,23 +78,13 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
   router.handle(
     Requests.GetConsumeStats,
     loadWaits.reporting(async ({ header, reply }) => {
-      const backlogs = new Backlogs(deps);
-      const retried =
-        header.topic && header.withBacklog ? popRetryTopics(deps, header.topic, header.consumerGroup) : [];
-      const named = header.topic
-        ? [header.topic, ...retried].filter((topic) => backlogs.counts(topic, header.consumerGroup))
-        : undefined;
-      // As in RocketMQ, only the topics of `topicList` are reported whatever the group subscribes to.
-      const wanted = new Set(
-        header.topicList ? header.topicList.split(';') : (named ?? backlogs.topicsOf(header.consumerGroup)),
-      );
-
       const lacksGroup = deps.groups.get(header.consumerGroup) === undefined;
-      const isHealthCheck = header.withWaits === true && !header.topic && !header.topicList && !lacksGroup;
-      const unread = isHealthCheck ? symptoms.consumers.unreadBy(header.consumerGroup) : undefined;
-      for (const topic of unread?.keys() ?? []) wanted.add(topic);
+      const report = header.page ? unfinished.take(header.page) : groupReport(deps, header);
+      const { backlogs, unread } = report;
+      const { page, isLast } = nextTopics(deps, report.topics, header.isPaged === true);
+      const lastPage = header.isPaged ? '' : undefined;
+      const nextPage = isLast ? lastPage : unfinished.keep(report);
 
-      const { page, nextPage } = pageOf(deps, wanted, header);
       const offsetTable = new Map<Queue, ConsumeRow>();
       let consumeTps = 0;
       for (const topic of page) {
@@ -180,27 +169,58 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
   });
 }
 
+/** What a report on one group keeps between its pages. */
+interface GroupReport {
+  readonly backlogs: Backlogs;
+  /** For a health check: where the backlog begins in the queues in which the group has no offset. */
+  readonly unread: ReturnType<StatsRequestDeps['symptoms']['consumers']['unreadBy']> | undefined;
+  /** Those that have not been sent yet. */
+  readonly topics: Iterator<string, void>;
+}
+
+function groupReport(deps: StatsRequestDeps, header: RequestHeader<typeof Requests.GetConsumeStats>): GroupReport {
+  const { consumerGroup: group, topic, topicList } = header;
+  const backlogs = new Backlogs(deps);
+  const isHealthCheck = header.withWaits === true && !topic && !topicList && deps.groups.get(group) !== undefined;
+  const unread = isHealthCheck ? deps.symptoms.consumers.unreadBy(group) : undefined;
+
+  function* topics(): Generator<string, void> {
+    // As in RocketMQ, only the topics of `topicList` are reported whatever the group subscribes to.
+    if (topicList) return yield* new Set(topicList.split(';'));
+    if (topic) {
+      const retried = header.withBacklog ? popRetryTopics(deps, topic, group) : [];
+      return yield* [topic, ...retried].filter((name) => backlogs.counts(name, group));
+    }
+    const others = new Set(unread?.keys());
+    for (const name of backlogs.topicsOf(group)) {
+      others.delete(name);
+      yield name;
+    }
+    yield* others;
+  }
+  return { backlogs, unread, topics: topics() };
+}
+
 /**
- * Selects the topics of one response. Pages follow the order of the names, so the broker keeps nothing between them.
+ * Takes the topics of one response.
  * @throws RequestRejected if they do not fit
  */
-function pageOf(
+function nextTopics(
   { topics, config }: StatsRequestDeps,
-  wanted: ReadonlySet<string>,
-  { isPaged, page: after = '' }: { isPaged?: boolean | undefined; page?: string | undefined },
-): { page: string[]; nextPage: string | undefined } {
-  const usesPages = isPaged === true && wanted.size <= MAX_PAGED_TOPICS;
-  const size = new ReportSize(config.brokerName, 'name fewer topics');
+  rest: Iterator<string, void>,
+  isPaged: boolean,
+): { page: string[]; isLast: boolean } {
+  const size = new ReportSize(config.brokerName, "name a topic, or use BatonMQ's mqadmin, which reads them in pages");
   const page: string[] = [];
-  let rows = 0;
-  for (const topic of usesPages ? [...wanted].filter((name) => name > after).sort() : wanted) {
-    if (usesPages && rows >= PAGE_ROWS) return { page, nextPage: page.at(-1) };
-    const queues = topics.get(topic)?.readQueueNums ?? 0;
-    size.addQueues(topic, queues);
+  for (let rows = 0; !isPaged || rows < PAGE_ROWS;) {
+    const step = rest.next();
+    if (step.done === true) return { page, isLast: true };
+    const queues = topics.get(step.value)?.readQueueNums ?? 0;
+    size.addQueues(step.value, queues);
     rows += queues;
-    page.push(topic);
+    page.push(step.value);
   }
-  return { page, nextPage: isPaged ? '' : undefined };
+  return { page, isLast: false };
 }
 
 /** Where the messages of a topic wait that a group has popped, but not acknowledged in time. */

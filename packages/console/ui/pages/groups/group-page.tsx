@@ -89,9 +89,10 @@ function Actions({ name, group: { config, queues } }: { name: string; group: Gro
   );
 }
 
-function Queues({ queues }: Group) {
+function Queues({ queues, queueCount }: Group) {
+  const shown = { from: 1, to: formatNumber(queues.length), total: formatNumber(queueCount) };
   return (
-    <Card title={t('Queues')}>
+    <Card title={t('Queues')} note={queueCount > queues.length && t('{from}–{to} of {total}', shown)}>
       <Table
         label={t('Queues')}
         rows={queues}

@@ -2,7 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Producer, type Delivery } from '@batonmq/client';
+import { Consumer, NonRetryableError, Producer, type Delivery } from '@batonmq/client';
+import { silentLog } from '@batonmq/host';
 import { startCluster, type LiveCluster } from '@batonmq/testing';
 import { main } from '../src';
 import { mqadmin } from './command-line';
@@ -80,7 +81,7 @@ it('names the line that a broker rejects, and creates no topic', async () => {
   writeFileSync(file, lines.map((line) => JSON.stringify(line)).join('\n'));
   expect(await run('importMessages', '-t', 'copy', '-f', file)).toMatchObject({
     code: 1,
-    error: expect.stringMatching(/^mqadmin: line 2: .*--skip 1/),
+    error: expect.stringMatching(/^mqadmin: line 2: .*--skip 1, or leave it out with --skip 2/),
   });
   expect((await run('importMessages', '-t', 'mistyped', '-f', file)).code).toBe(3);
 });
@@ -88,7 +89,7 @@ it('names the line that a broker rejects, and creates no topic', async () => {
 it.each([
   ['exportMessages -t mistyped', 3],
   ['exportMessages -t orders -b now -e 2026-01-31T08:00:00Z', 2],
-  ['exportDeadLetters -g mistyped', 3],
+  ['exportDeadLetters -g TOOLS_CONSUMER', 2],
   ['exportDeadLetters -g mistyped -m 0', 2],
 ])('%s leaves an earlier export as it is', async (command, code) => {
   writeFileSync(file, 'earlier');
@@ -100,4 +101,36 @@ it('writes an empty file for an empty selection', async () => {
   writeFileSync(file, 'earlier');
   expect((await run('exportMessages', '-t', 'orders', '-s', 'other', '-f', file)).code).toBe(0);
   expect(readFileSync(file, 'utf8')).toBe('');
+});
+
+it('adds discarded letters to a file, and keeps those that it cannot save', async () => {
+  await mq.createTopic('cards', 1);
+  const producer = new Producer({ nameServers: mq.nameServers, sendTimeoutMs: 60_000 });
+  for (const body of ['a', 'b']) await producer.send({ topic: 'cards', body, keys: body });
+  await producer.stop();
+  let fail = (): void => {};
+  const failedTwice = new Promise<void>((resolve) => {
+    let count = 0;
+    fail = () => void (++count === 2 && resolve());
+  });
+  const consumer = new Consumer(
+    { nameServers: mq.nameServers, group: 'pay', topic: 'cards', from: 'first', log: silentLog },
+    () => {
+      fail();
+      throw new NonRetryableError('declined');
+    },
+  );
+  await consumer.start();
+  await failedTwice;
+  await consumer.stop();
+
+  const discard = (key: string, path: string) => run('discardDeadLetters', '-g', 'pay', '-k', key, '-f', path);
+  expect((await discard('a', join(directory, 'missing', 'file'))).code).toBe(2);
+  expect(await mq.admin.deadLetters.count('pay')).toBe(2);
+
+  writeFileSync(file, '{"body":"earlier"}');
+  for (const key of ['a', 'b', 'b']) expect((await discard(key, file)).code).toBe(0);
+  const lines = readFileSync(file, 'utf8').trimEnd().split('\n');
+  expect(lines.map((line) => JSON.parse(line).body)).toEqual(['earlier', 'a', 'b']);
+  expect((await run('exportDeadLetters', '-g', 'mistyped', '-f', join(directory, 'new'))).code).toBe(3);
 });

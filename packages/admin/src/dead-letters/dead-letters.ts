@@ -16,7 +16,7 @@ import { TOOLS_GROUP } from '@batonmq/protocol';
 import { notReadable } from '../errors';
 import type { GroupAdmin } from '../groups';
 import type { KeySearch, MessageAdmin, QueueRange } from '../messages';
-import { nowhere, toGroup, toTopic, type Destination } from './destinations';
+import { nowhere, savedBy, toGroup, toTopic, type Destination } from './destinations';
 import { planSteps, stepBefore } from './plan-steps';
 import { QueueLease } from './queue-lease';
 import { requeue } from './requeue';
@@ -44,6 +44,8 @@ export interface RedriveOptions extends HandlingOptions {
 export interface DiscardOptions extends HandlingOptions {
   /** Must be true if there is no condition. */
   readonly all?: boolean | undefined;
+  /** Gets the letters of each step before they are given up. If it fails, they stay. */
+  readonly save?: ((letters: readonly DeadLetter[]) => void | Promise<void>) | undefined;
 }
 
 type Skipped = Pick<KeySearch, 'except'>;
@@ -119,8 +121,9 @@ export class DeadLetterAdmin {
    * @throws ClientError BAD_OPTION without a condition or `all`; TIMEOUT, REQUEST_FAILED and ABORTED as `redrive`
    */
   async discard(group: string, options: DiscardOptions): Promise<number> {
-    checkKeys(options, [...HANDLING_KEYS, 'all']);
-    if (options.all === true || hasCondition(options)) return this.handle(group, options, nowhere);
+    checkKeys(options, [...HANDLING_KEYS, 'all', 'save']);
+    const destination = options.save === undefined ? nowhere : savedBy(options.save);
+    if (options.all === true || hasCondition(options)) return this.handle(group, options, destination);
     throw new ClientError('BAD_OPTION', 'a discard needs ids, a key, a reason or a time, but has none', {
       hint: 'to discard every waiting letter, set all',
     });

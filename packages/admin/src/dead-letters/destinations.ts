@@ -23,6 +23,11 @@ export type Destination = (queue: MessageQueue, letters: readonly DeadLetter[]) 
 
 export const nowhere: Destination = () => Promise.resolve({ send: () => Promise.resolve() });
 
+export const savedBy =
+  (save: (letters: readonly DeadLetter[]) => void | Promise<void>): Destination =>
+  () =>
+    Promise.resolve({ send: async (letters) => save(letters) });
+
 /** Every group of the topic receives them. */
 export const toTopic =
   (session: Session, messages: MessageAdmin, topic: string): Destination =>

@@ -49,6 +49,8 @@ it.each([
   [{ body: 'caf\udce9' }, /body: expected Unicode text/],
   [{ body: 'a', encoding: 'gbk' }, /encoding/],
   [{ body: 'a', isTruncated: true }, /a whole body/],
+  [{ body: 'a', keys: ['a b'] }, /without spaces/],
+  [{ body: 'a', orderkey: 'ann' }, /the field orderKey/],
   [{ body: 'a', keys: 'k' }, /keys: expected a list/],
   [{ body: 'a', properties: { cents: 5 } }, /properties: expected/],
 ])('refuses %j', (json, problem) => {

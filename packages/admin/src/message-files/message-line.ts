@@ -25,6 +25,14 @@ export interface MessageLine {
 }
 
 const ORDER_KEY = '__SHARDINGKEY';
+/** What other systems call our fields. Ignoring one would lose a key or the order in silence. */
+const MISNAMED = Object.entries({
+  key: 'keys or orderKey',
+  orderkey: 'orderKey',
+  order_key: 'orderKey',
+  tag: 'tags',
+  headers: 'properties',
+});
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
 /** Converts a message for JSON output: a UTF-8 body as `body`, any other as `bodyHex`. */
@@ -54,7 +62,8 @@ type Json = Readonly<Record<string, unknown>>;
 const isObject = (value: unknown): value is Json =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 const isText = (value: unknown): value is string => typeof value === 'string';
-const isTexts = (value: unknown): value is string[] => Array.isArray(value) && value.every(isText);
+const isKeys = (value: unknown): value is string[] =>
+  Array.isArray(value) && value.every((key) => isText(key) && !key.includes(' '));
 const isInt32 = (value: unknown): value is number => typeof value === 'number' && (value | 0) === value;
 const isQueueId = (value: unknown): value is number => isInt32(value) && value >= 0;
 const isTextTable = (value: unknown): value is Record<string, string> =>
@@ -72,9 +81,10 @@ function field<T>(json: Json, name: string, isValid: (value: unknown) => value i
   throw invalid(`${name}: `, expected, value);
 }
 
-/** Reads a line of any export of any release, and ignores unknown fields. @throws ClientError INVALID_PAYLOAD */
+/** Reads a line of any export of any release, and ignores most unknown fields. @throws ClientError INVALID_PAYLOAD */
 export function parseMessageLine(line: string): MessageLine {
   const json = parseObject(line);
+  for (const [name, meant] of MISNAMED) if (json[name] != null) throw invalid('', `the field ${meant}`, name);
   const properties = field(json, 'properties', isTextTable, 'an object with texts as values') ?? {};
   const storedIn = field(json, 'topic', isText, 'a text');
   const queueId = field(json, 'queueId', isQueueId, 'a whole number');
@@ -89,7 +99,7 @@ export function parseMessageLine(line: string): MessageLine {
     topic,
     messageId: field(json, 'messageId', isText, 'a text') || properties['UNIQ_KEY'],
     body: bodyOf(json),
-    keys: field(json, 'keys', isTexts, 'a list of texts'),
+    keys: field(json, 'keys', isKeys, 'a list of texts without spaces'),
     tags: field(json, 'tags', isText, 'a text'),
     orderKey: field(json, 'orderKey', isText, 'a text') ?? properties[ORDER_KEY],
     properties,

@@ -13,6 +13,7 @@ import {
 } from '@batonmq/client/internals';
 import {
   ClientError,
+  canWrite,
   queueOfHash,
   responseCodeOf,
   writableQueues,
@@ -73,9 +74,12 @@ export class TopicImporter {
     }
   }
 
-  /** @throws ClientError NO_ROUTE for an unknown topic, which a send would create */
+  /** @throws ClientError NO_ROUTE for an unknown topic, which a send would create; BAD_OPTION for a read-only one */
   static async open(session: Session, topic: string): Promise<TopicImporter> {
-    return new TopicImporter(session, topic, await session.routes.refresh(topic));
+    const route = await session.routes.refresh(topic);
+    // Otherwise the first line would be blamed. A group without a master still has its permission.
+    if (!route.queues.some(canWrite)) throw new ClientError('BAD_OPTION', `the topic ${topic} has no write permission`);
+    return new TopicImporter(session, topic, route);
   }
 
   /** @throws ClientError BAD_OPTION if no broker could store the message */

@@ -1,4 +1,4 @@
-import { ClientError, type HandlingOptions } from '@batonmq/admin';
+import { ClientError, type DeadLetter, type HandlingOptions } from '@batonmq/admin';
 import { hasCondition } from '@batonmq/admin/internals';
 import type { ChangeView } from '../cli/absence';
 import { clusterChange } from '../cli/cluster-change';
@@ -6,6 +6,7 @@ import { flag, text } from '../cli/flags';
 import { interruptible } from '../cli/interruptible';
 import type { Context } from '../cli/subcommand';
 import { withAdvice } from '../cli/with-advice';
+import { appendDurably } from '../export/message-file';
 import { counted } from '../output/counted';
 import { done, type StreamedView } from '../output/view';
 import {
@@ -38,7 +39,11 @@ export const redriveDeadLetters = clusterChange({
 });
 
 export const discardDeadLetters = clusterChange({
-  flags: { ...selectionFlags, all: flag('--all', 'needed to discard without a condition') },
+  flags: {
+    ...selectionFlags,
+    all: flag('--all', 'needed to discard without a condition'),
+    file: text('-f, --file <file>', 'first add each letter to this file, which importMessages reads'),
+  },
   destructive: true,
   checkOptions(options) {
     if (options.all || hasCondition(selectionOf(options))) return;
@@ -50,7 +55,9 @@ export const discardDeadLetters = clusterChange({
   async run(context, options, missed) {
     if (context.isDryRun) return preview(context, options, 'discard');
     const { admin } = context;
-    const { group } = options;
+    const { group, file } = options;
+    const save =
+      file === undefined ? undefined : (letters: readonly DeadLetter[]): Promise<void> => appendDurably(file, letters);
     let max = 0;
     let endMs = 0;
     for await (const { deadSinceMs } of readSelected(admin, options)) {
@@ -63,7 +70,7 @@ export const discardDeadLetters = clusterChange({
     await context.confirmAction(`discard ${counted(max, 'dead letter')} of the group ${group}`);
     // Letters that arrive during the prompt were not confirmed.
     return handle(context, options, missed, 'discarded', (handling) =>
-      admin.deadLetters.discard(group, { ...handling, max, endMs }),
+      admin.deadLetters.discard(group, { ...handling, max, endMs, save }),
     );
   },
 });

@@ -1,5 +1,11 @@
-import { ClientError } from '@batonmq/admin';
-import { isSystemTopic, parseMessageLine, type ImportedMessage, type TopicImporter } from '@batonmq/admin/internals';
+import { ClientError, responseCodeOf } from '@batonmq/admin';
+import {
+  ResponseCode,
+  isSystemTopic,
+  parseMessageLine,
+  type ImportedMessage,
+  type TopicImporter,
+} from '@batonmq/admin/internals';
 import { shellWord } from '@batonmq/host/internals';
 import { withAdvice } from '../cli/with-advice';
 import { counted } from '../output/counted';
@@ -132,7 +138,11 @@ export class ImportRun {
     this.sending = undefined;
     if (failure !== undefined) {
       const { lineNumber, error } = failure;
-      const advice = `the lines before it are imported; continue with --skip ${lineNumber - 1}, which may repeat some messages`;
+      const isRefused = responseCodeOf(error) === ResponseCode.MESSAGE_ILLEGAL;
+      const next = isRefused
+        ? `correct it or the broker's limit and continue with --skip ${lineNumber - 1}, or leave it out with --skip ${lineNumber}`
+        : `continue with --skip ${lineNumber - 1}`;
+      const advice = `the lines before it are imported; ${next}, which may repeat some messages`;
       this.sendFailure = withAdvice(error, advice, `line ${lineNumber}: `);
       return;
     }

@@ -1,13 +1,14 @@
-import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { closeSync, writeFileSync } from 'node:fs';
 import { ClientError, type Delivery } from '@batonmq/admin';
 import { formatMessageLine, messageJson } from '@batonmq/admin/internals';
-import { textOf } from '@batonmq/host';
 import { text } from '../cli/flags';
+import { interruptible } from '../cli/interruptible';
 import { withAdvice } from '../cli/with-advice';
 import type { Context } from '../cli/subcommand';
 import { writeAll } from '../output/chunked-writer';
 import { counted } from '../output/counted';
 import { streamed, type StreamedView, type View } from '../output/view';
+import { openMessageFile } from './message-file';
 
 export const fileFlag = text('-f, --file <file>', 'output file, one JSON object per line (default: standard output)');
 
@@ -30,19 +31,31 @@ export async function writeMessages(
       return convert(message);
     };
   const lineOf = counting(formatMessageLine);
-  if (isPrinted) return streamed(messages, counting(messageJson), (message) => ({ prefix: '', body: lineOf(message) }));
+  async function* printed(): AsyncGenerator<Delivery> {
+    try {
+      yield* messages;
+    } catch (error) {
+      throw count === 0 ? error : withAdvice(error, `the output is incomplete, with ${counted(count, 'message')}`);
+    }
+  }
+  if (isPrinted) {
+    return streamed(printed(), counting(messageJson), (message) => ({ prefix: '', body: lineOf(message) }));
+  }
 
-  async function* lines(): AsyncGenerator<string> {
-    for await (const message of messages) yield `${lineOf(message)}\n`;
+  async function* lines(signal: AbortSignal): AsyncGenerator<string> {
+    for await (const message of messages) {
+      if (signal.aborted) throw new ClientError('ABORTED', 'interrupted');
+      yield `${lineOf(message)}\n`;
+    }
   }
   // Opened late, so that a command that fails before its first message leaves an earlier export as it is.
   let descriptor: number | undefined;
   const out = (chunk: string): void => {
-    descriptor ??= open(file);
+    descriptor ??= openMessageFile(file, 'w');
     writeFileSync(descriptor, chunk);
   };
   try {
-    await writeAll(lines(), { out });
+    await interruptible((signal) => writeAll(lines(signal), { out }));
     if (count === 0) out('');
   } catch (error) {
     throw descriptor === undefined ? error : withAdvice(error, `${file} is incomplete`);
@@ -50,12 +63,4 @@ export async function writeMessages(
     if (descriptor !== undefined) closeSync(descriptor);
   }
   return { json: { file, count }, lines: [`${counted(count, 'message')} written to ${file}`] };
-}
-
-function open(file: string): number {
-  try {
-    return openSync(file, 'w');
-  } catch (cause) {
-    throw new ClientError('BAD_OPTION', `${file} cannot be written: ${textOf(cause)}`, { cause });
-  }
 }

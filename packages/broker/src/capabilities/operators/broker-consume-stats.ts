@@ -1,8 +1,8 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { brokerAddresses } from '@batonmq/config';
-import { yieldToEventLoop } from '@batonmq/host/internals';
+import { runInTicks, yieldToEventLoop, type Steps } from '@batonmq/host/internals';
 import { PAGE_ROWS, Requests, type LagSum } from '@batonmq/protocol';
-import type { RequestRouter } from '@batonmq/remoting';
+import { ResponseCode, writeJson, type RequestRouter } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { Backlogs } from '../../core/offsets/backlogs';
 import { ReportSize } from '../../core/offsets/report-size';
@@ -40,6 +40,7 @@ interface Report {
 
 /** Adding a queue to a sum takes about this share of the time of a row. */
 const ROWS_PER_SUMMED_QUEUE = 1 / 16;
+const BYTES_PER_STEP = 512 << 10;
 /** In sums, it stands for all LMQs of a group, which may have a million. */
 const ALL_LMQS = '%LMQ%*';
 
@@ -87,9 +88,25 @@ export function brokerConsumeStats(router: RequestRouter, core: Deps): void {
         sums: header.asSums ? [...page.sums.values()] : undefined,
         nextPage: header.isPaged ? next : undefined,
       };
-      return reply({}, body);
+      if (header.isPaged) return reply({}, body);
+      return { code: ResponseCode.SUCCESS, body: await runInTicks(host.timers, encodeInSteps(body)) };
     }),
   );
+}
+
+/** A report without pages can have 16 MiB. */
+function* encodeInSteps({ consumeStatsList, ...totals }: { consumeStatsList: readonly object[] }): Steps<Buffer> {
+  const parts: Buffer[] = [Buffer.from('{"consumeStatsList":[')];
+  let bytes = 0;
+  for (const [at, ofGroup] of consumeStatsList.entries()) {
+    const part = writeJson(ofGroup);
+    parts.push(Buffer.from(at === 0 ? '' : ','), part);
+    bytes += part.length;
+    if (bytes < BYTES_PER_STEP) continue;
+    bytes = 0;
+    yield;
+  }
+  return Buffer.concat([...parts, Buffer.from('],'), writeJson(totals).subarray('{'.length)]);
 }
 
 class Page {

@@ -9,7 +9,7 @@ CREATE TABLE outbox_keys (
 -- The events that no broker has acknowledged yet.
 CREATE TABLE outbox (
   topic text CHECK (topic ~ '^[A-Za-z0-9_-]{1,127}$'),
-  order_key text CHECK (order_key ~ '^[^\x01\x02]+$'),
+  order_key text CHECK (order_key ~ '^[^\x01\x02]+$' AND octet_length(order_key) <= 2000),
   sequence bigint,
   id uuid NOT NULL DEFAULT gen_random_uuid(),
   body text NOT NULL,

@@ -51,6 +51,8 @@ it.each([
   [{ body: 'a', isTruncated: true }, /a whole body/],
   [{ body: 'a', keys: ['a b'] }, /without spaces/],
   [{ body: 'a', orderkey: 'ann' }, /the field orderKey/],
+  [{ body: 'a', Tags: 'new' }, /the field tags/],
+  [{ body: 'a', message_group: 'ann' }, /the field orderKey/],
   [{ body: 'a', keys: 'k' }, /keys: expected a list/],
   [{ body: 'a', properties: { cents: 5 } }, /properties: expected/],
 ])('refuses %j', (json, problem) => {

@@ -25,14 +25,17 @@ export interface MessageLine {
 }
 
 const ORDER_KEY = '__SHARDINGKEY';
-/** What other systems call our fields. Ignoring one would lose a key or the order in silence. */
-const MISNAMED = Object.entries({
-  key: 'keys or orderKey',
-  orderkey: 'orderKey',
-  order_key: 'orderKey',
-  tag: 'tags',
-  headers: 'properties',
-});
+/** Our fields by other names, in lower case and without separators. Ignoring one would lose a key or the order. */
+const MEANT_FIELDS = new Map([
+  ['key', 'keys'],
+  ['keys', 'keys'],
+  ['orderkey', 'orderKey'],
+  ['messagegroup', 'orderKey'],
+  ['tag', 'tags'],
+  ['tags', 'tags'],
+  ['headers', 'properties'],
+  ['properties', 'properties'],
+]);
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
 /** Converts a message for JSON output: a UTF-8 body as `body`, any other as `bodyHex`. */
@@ -84,7 +87,7 @@ function field<T>(json: Json, name: string, isValid: (value: unknown) => value i
 /** Reads a line of any export of any release, and ignores most unknown fields. @throws ClientError INVALID_PAYLOAD */
 export function parseMessageLine(line: string): MessageLine {
   const json = parseObject(line);
-  for (const [name, meant] of MISNAMED) if (json[name] != null) throw invalid('', `the field ${meant}`, name);
+  checkFieldNames(json);
   const properties = field(json, 'properties', isTextTable, 'an object with texts as values') ?? {};
   const storedIn = field(json, 'topic', isText, 'a text');
   const queueId = field(json, 'queueId', isQueueId, 'a whole number');
@@ -110,6 +113,13 @@ export function parseMessageLine(line: string): MessageLine {
     deliverAtMs: (isTimer && Number(properties['TIMER_OUT_MS'])) || undefined,
     delayLevel: isScheduled ? (queueId ?? 0) + 1 : undefined,
   };
+}
+
+function checkFieldNames(json: Json): void {
+  for (const name in json) {
+    const meant = MEANT_FIELDS.get(name.toLowerCase().replace(/[-_]/, '')) ?? name;
+    if (meant !== name && json[name] !== null) throw invalid('', `the field ${meant}`, name);
+  }
 }
 
 function parseObject(line: string): Json {

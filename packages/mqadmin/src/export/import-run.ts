@@ -6,6 +6,7 @@ import {
   type ImportedMessage,
   type TopicImporter,
 } from '@batonmq/admin/internals';
+import { codeOf } from '@batonmq/host';
 import { shellWord } from '@batonmq/host/internals';
 import { withAdvice } from '../cli/with-advice';
 import { counted } from '../output/counted';
@@ -138,7 +139,7 @@ export class ImportRun {
     this.sending = undefined;
     if (failure !== undefined) {
       const { lineNumber, error } = failure;
-      const isRefused = responseCodeOf(error) === ResponseCode.MESSAGE_ILLEGAL;
+      const isRefused = responseCodeOf(error) === ResponseCode.MESSAGE_ILLEGAL || codeOf(error) === 'FRAME_TOO_LARGE';
       const next = isRefused
         ? `correct it or the broker's limit and continue with --skip ${lineNumber - 1}, or leave it out with --skip ${lineNumber}`
         : `continue with --skip ${lineNumber - 1}`;

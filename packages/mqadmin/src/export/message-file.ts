@@ -1,4 +1,4 @@
-import { closeSync, fdatasync, fstatSync, openSync, readSync, statSync, writeFileSync } from 'node:fs';
+import { closeSync, fdatasync, fstatSync, ftruncateSync, openSync, readSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { ClientError, type Delivery } from '@batonmq/admin';
@@ -33,7 +33,13 @@ export async function appendDurably(file: string, messages: readonly Delivery[])
     const last = Buffer.of(NEWLINE);
     if (size > 0) readSync(descriptor, last, 0, 1, size - 1);
     const lines = messages.map((message) => `${formatMessageLine(message)}\n`);
-    writeFileSync(descriptor, (last[0] === NEWLINE ? '' : '\n') + lines.join(''));
+    try {
+      writeFileSync(descriptor, (last[0] === NEWLINE ? '' : '\n') + lines.join(''));
+    } catch (error) {
+      // A full disk must not leave half a line, at which an import would stop.
+      if (fstatSync(descriptor).isFile()) ftruncateSync(descriptor, size);
+      throw error;
+    }
     await promisify(fdatasync)(descriptor);
     if (size === 0) await nodeHost(silentLog).files.syncDirs([dirname(file)]);
   } finally {

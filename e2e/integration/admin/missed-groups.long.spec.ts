@@ -14,12 +14,13 @@ async function start() {
 it('finds a stopped group through the controllers, and says if they cannot be asked', async () => {
   const { cluster, admin, run } = await start();
   const coverage = () => run(admin.coverageOf('DefaultCluster'));
-  expect(await coverage()).toEqual({ missed: [], problem: undefined, isFault: false });
+  expect(await coverage()).toEqual({ missed: [], inventory: { kind: 'complete' } });
   cluster.kill('broker-b-1');
   await cluster.world.run(1000);
-  expect(await coverage()).toEqual({ missed: [B], problem: undefined, isFault: false });
+  expect(await coverage()).toEqual({ missed: [B], inventory: { kind: 'complete' } });
   cluster.kill('controller-1');
-  expect(await coverage()).toEqual({ missed: [], problem: expect.stringContaining('no controller'), isFault: true });
+  const inventory = { kind: 'failed', problem: expect.stringContaining('no controller') };
+  expect(await coverage()).toEqual({ missed: [], inventory });
 });
 
 it('lets doctor report users, passwords and policies that differ, without a secret', async () => {

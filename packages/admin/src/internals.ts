@@ -16,6 +16,7 @@ export { GROUP_KEYS, TOPIC_KEYS } from '@batonmq/protocol';
 export type { BrokerOverview, BrokerTraffic } from './broker-status';
 export { BROKER_WAIT_MS, type BrokerWait } from './broker-wait';
 export { changeEach } from './change-each';
+export { mergeCoverages } from './cluster-coverage';
 export { mapLimited } from './concurrency';
 export type { Candidate } from './controller-admin';
 export type { LearnerStatus } from './doctor/checks/replicas';

@@ -10,7 +10,7 @@ const TIMEOUT_MS = 60_000;
 const READERS_PER_REQUEST = 20_000;
 
 export interface Owed extends OwedMessages {
-  /** Why the controllers could not list the replica groups. One that is entirely down has then not been noticed. */
+  /** Why the replica groups can never be listed. One that is entirely down has then not been noticed. */
   readonly inventoryProblem: string | undefined;
 }
 
@@ -24,7 +24,7 @@ export async function owedMessagesOf(rpc: AdminRpc, address: string): Promise<Ow
   const cluster = config.get('brokerClusterName') ?? '';
   const isOther = (brokerName: string): boolean => brokerName !== config.get('brokerName');
 
-  const { missed, problem } = await coverageOf(rpc, cluster);
+  const { missed, inventory } = await coverageOf(rpc, cluster);
   const registered = await findBrokers(rpc, { cluster });
   const masters = registered.filter(({ brokerId, brokerName }) => brokerId === 0 && isOther(brokerName));
   const found = await mapLimited(masters, (master) => readersAt(brokers, master.address));
@@ -37,7 +37,9 @@ export async function owedMessagesOf(rpc: AdminRpc, address: string): Promise<Ow
   const unasked = missed
     .filter(isOther)
     .map((name) => `a master of ${name}, to name its consumers; start it, or remove it with cleanBrokerMetadata`);
-  return { ...owed, pending: [...owed.pending, ...unasked], inventoryProblem: problem };
+  if (inventory.kind === 'failed') unasked.push(`the controllers, to name the replica groups (${inventory.problem})`);
+  const inventoryProblem = inventory.kind === 'unknowable' ? inventory.problem : undefined;
+  return { ...owed, pending: [...owed.pending, ...unasked], inventoryProblem };
 }
 
 /** By `topic@group`. Retry topics and LMQs are left out, because the broker examines them anyway. */

@@ -134,6 +134,11 @@ describe('in a healthy cluster', () => {
         expect(await run(line)).toEqual({ code, text: expect.stringMatching(text) });
         expect(await run(`${line} --json`)).toEqual({ code, text: expect.stringContaining('"notChecked"') });
       }
+      for (const line of ['consumerProgress', 'consumerProgress -g idle', 'listDeadLetters -g idle']) {
+        expect({ line, code: (await run(line)).code }).toEqual({ line, code });
+      }
+      const drained = await run('isDrained -b {broker}');
+      expect(drained.text.includes('waiting for: the controllers')).toBe(code === 1);
       inventory.mockRestore();
     }),
   );

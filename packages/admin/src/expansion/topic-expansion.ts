@@ -3,7 +3,7 @@ import type { TopicConfig } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 import type { AdminRpc } from '../admin-rpc';
 import { routedBrokers, type BrokerLocation } from '../cluster';
-import { coverageOf } from '../cluster-coverage';
+import { coverageOf, type ClusterCoverage } from '../cluster-coverage';
 import { mapLimited } from '../concurrency';
 import { isDenied } from '../errors';
 import { remainingStep, type Destination } from './remaining-steps';
@@ -34,7 +34,7 @@ export class TopicExpansion {
   // Each of these is read once, so that the masters of one change do not take each other for earlier holders.
   private readonly routes = new Map<string, Promise<BrokerLocation[]>>();
   private readonly readers = new Map<string, Promise<TopicReaders>>();
-  private readonly stopped = new Map<string, Promise<readonly string[]>>();
+  private readonly coverages = new Map<string, Promise<ClusterCoverage>>();
   private readonly finders = new Map<string, ReturnType<AdminApis['groups']['configFinder']>>();
 
   constructor(
@@ -115,8 +115,11 @@ export class TopicExpansion {
 
     const { cluster, holders } = await this.holdersOf(master, topic);
     if (cluster === undefined) return [];
-    const stopped = await once(this.stopped, cluster, async () => (await coverageOf(rpc, cluster)).missed);
-    const unasked = stopped.filter((name) => !holders.some(({ brokerName }) => brokerName === name));
+    const { missed, inventory } = await once(this.coverages, cluster, () => coverageOf(rpc, cluster));
+    if (inventory.kind === 'failed') {
+      this.warnings.push(remainingStep.unknownGroups(to, `if a replica group is stopped; ${inventory.problem}`));
+    }
+    const unasked = missed.filter((name) => !holders.some(({ brokerName }) => brokerName === name));
     if (unasked.length > 0) {
       this.warnings.push(remainingStep.unknownGroups(to, `if they read it at the stopped ${unasked.join(', ')}`));
     }

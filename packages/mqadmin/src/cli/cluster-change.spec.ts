@@ -7,13 +7,22 @@ const CLUSTER = { clusterName: 'Shop', brokerAddr: undefined };
 const BROKER = { clusterName: undefined, brokerAddr: '10.0.0.1:10911' };
 
 const adminWith = (coverage: object) => ({
-  brokerWait: () => ({ forCluster: async () => coverage, forAddress: async () => {} }),
+  brokerWait: () => ({
+    forCluster: async () => ({ inventory: { kind: 'complete' }, ...coverage }),
+    forAddress: async () => {},
+  }),
 });
 
 it.each([
   ['all groups', CLUSTER, { missed: [] }, false, /^$/],
   ['a missed group', CLUSTER, { missed: ['broker-b'] }, true, /not applied to broker-b/],
-  ['unreachable controllers', CLUSTER, { missed: [], problem: 'timeout' }, false, /^warning: .*timeout/],
+  [
+    'unreachable controllers',
+    CLUSTER,
+    { missed: [], inventory: { kind: 'failed', problem: 'timeout' } },
+    false,
+    /^warning: .*timeout/,
+  ],
   ['one broker', BROKER, { missed: ['broker-b'] }, false, /^$/],
 ])('applies a change and reports its outcome, with %s', async (_name, options, coverage, fails, expectedNotes) => {
   const notes: string[] = [];

@@ -1,3 +1,4 @@
+import { mergeCoverages } from '@batonmq/admin/internals';
 import type { StreamedView, View } from '../output/view';
 import type { ChangeView } from './absence';
 import { brokerWait } from './broker-wait';
@@ -39,20 +40,17 @@ export const clusterChange = <F extends Flags>(command: ClusterChange<F>): Subco
   async run(context, options) {
     command.checkOptions?.(options);
     // This precedes the change, which may revoke the caller's own password.
-    const coverages = await waitForSelection(command, context, options);
-    const missed = coverages.flatMap((one) => one.missed);
-    const problem = coverages.find((one) => one.problem !== undefined)?.problem;
-    const isFault = coverages.some((one) => one.isFault);
+    const { missed, inventory } = mergeCoverages(await waitForSelection(command, context, options));
     try {
       const view = await command.run(context, options, missed);
-      if (problem !== undefined) {
+      if (inventory.kind !== 'complete') {
         context.printNote(
-          `warning: a replica group may have been missed, because the controllers could not be asked: ${problem}`,
+          `warning: a replica group may have been missed, because the controllers could not be asked: ${inventory.problem}`,
         );
       }
       if (missed.length > 0) return { ...view, failed: true };
-      return 'isAboutAllGroups' in view && view.isAboutAllGroups === true && problem !== undefined
-        ? withoutStoppedGroups(view, isFault)
+      return 'isAboutAllGroups' in view && view.isAboutAllGroups === true && inventory.kind !== 'complete'
+        ? withoutStoppedGroups(view, inventory.kind === 'failed')
         : view;
     } finally {
       if (missed.length > 0) {

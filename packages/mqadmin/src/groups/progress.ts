@@ -1,7 +1,8 @@
 import { ClientError } from '@batonmq/admin';
-import { isDenied } from '@batonmq/admin/internals';
+import { isDenied, mergeCoverages } from '@batonmq/admin/internals';
 import { emptyWithoutBrokers } from '../cli/absence';
 import { text, trueOrFalse } from '../cli/flags';
+import { silentControllers } from '../cli/silent-controllers';
 import { subcommand, type Context } from '../cli/subcommand';
 import { alignedLines, table, timeText, type View } from '../output/view';
 import { versionText } from '../output/version';
@@ -29,7 +30,7 @@ async function oneGroup(
     connection: _connection,
     ...total
   } = await admin.lag.of(group, { topic, cluster, withOwners: withClients });
-  const missed = await missedGroups(admin, queues, cluster);
+  const { missed, failed } = await missedGroups({ admin, printNote }, queues, cluster);
   if (queues.length === 0) {
     // A monitor must not read a missing topic, or a replica group that is down, as a lag of 0.
     if (topic !== undefined) await admin.topics.route(topic);
@@ -54,6 +55,7 @@ async function oneGroup(
     '#LastTime': (row: Row) => timeText(row.lastTimestamp),
   });
   return {
+    failed,
     json: { ...total, queues: rows },
     lines: [
       ...lines,
@@ -68,12 +70,13 @@ async function oneGroup(
 /**
  * Names the replica groups that were not asked, in the clusters of these queues, or in all if there is no queue.
  * A user who has rights only on a group and its topics cannot know them.
+ * @returns `failed`: whether the controllers should have named the groups, and have not
  */
 async function missedGroups(
-  admin: Context['admin'],
+  { admin, printNote }: Pick<Context, 'admin' | 'printNote'>,
   queues: readonly { readonly brokerName: string }[],
   cluster: string | undefined,
-): Promise<string> {
+): Promise<{ missed: string; failed: boolean }> {
   const registered = await admin.registeredClusters().catch((error: unknown) => {
     if (!isDenied(error)) throw error;
     return new Map<string, Set<string>>();
@@ -82,11 +85,15 @@ async function missedGroups(
     .filter(([name]) => cluster === undefined || name === cluster)
     .filter(([, brokerNames]) => queues.length === 0 || queues.some(({ brokerName }) => brokerNames.has(brokerName)));
   const coverages = await Promise.all(concerned.map(([name]) => admin.coverageOf(name)));
-  return coverages.flatMap(({ missed }) => missed).join(', ');
+  const { missed, inventory } = mergeCoverages(coverages);
+  if (inventory.kind === 'failed') printNote(silentControllers(inventory.problem));
+  return { missed: missed.join(', '), failed: inventory.kind === 'failed' };
 }
 
 async function allGroups(context: Context, cluster: string | undefined): Promise<View> {
   const used = await emptyWithoutBrokers(context, cluster, context.admin.lag.all(cluster));
+  const { missed, failed } = await missedGroups(context, [], cluster);
+  if (missed !== '') context.printNote(`warning: the lags may be higher, because there is no master of ${missed}`);
   const lines = alignedLines(
     ['#Group', '#Count', '#Version', '#Type', '#Model', '#TPS', '#Diff Total'],
     used.map(({ group, online, connection, consumeTps, lag }) => [
@@ -102,5 +109,5 @@ async function allGroups(context: Context, cluster: string | undefined): Promise
     ]),
   );
   const json = used.map(({ group, online, consumeTps, lag }) => ({ group, online, lag, consumeTps }));
-  return { json, lines };
+  return { json, lines, failed };
 }

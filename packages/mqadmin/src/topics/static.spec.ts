@@ -5,7 +5,12 @@ it.each(Object.entries({ updateStaticTopic, remappingStaticTopic }))(
   async (_name, command) => {
     const plan = async () => ({ leaders: new Map(), moves: [], apply: jest.fn() });
     const admin = {
-      brokerWait: () => ({ forCluster: async (cluster: string) => ({ missed: cluster === 'Bank' ? ['b'] : [] }) }),
+      brokerWait: () => ({
+        forCluster: async (cluster: string) => ({
+          missed: cluster === 'Bank' ? ['b'] : [],
+          inventory: { kind: 'complete' },
+        }),
+      }),
       clusterInfo: async () => ({ brokers: new Map([['a', {}]]), clusters: new Map([['Shop', ['a']]]) }),
       staticTopics: { grow: plan, move: plan },
     };

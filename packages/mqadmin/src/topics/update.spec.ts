@@ -3,7 +3,7 @@ import { updateTopic } from './update';
 it('resizes the order list for the masters that have changed, although another one fails', async () => {
   const resizeOrder = jest.fn();
   const admin = {
-    brokerWait: () => ({ forCluster: async () => ({ missed: [] }) }),
+    brokerWait: () => ({ forCluster: async () => ({ missed: [], inventory: { kind: 'complete' } }) }),
     topicExpansion: () => ({
       remaining: [],
       messageTypeOf: async () => undefined,

@@ -127,3 +127,18 @@ describe('requests 3001 to 3010', () => {
     expect(copy.account('rocket')?.acl.verdict('Topic', 'x', 1, () => [10, 0, 0, 1])).toBe('allowed');
   });
 });
+
+it.each([
+  [RequestCode.AUTH_CREATE_USER, 'hr ', 'secret', /^29 .* white space/],
+  [RequestCode.AUTH_CREATE_USER, '*', 'secret', /^29 .* every user/],
+  [RequestCode.AUTH_CREATE_USER, 'cluster', 'secret', /^29 .* innerClientAuthenticationCredentials/],
+  [RequestCode.AUTH_CREATE_USER, 'cluster', 'of the nodes', /^0/],
+  [RequestCode.AUTH_UPDATE_USER, 'rocket', '  ', /^29 .* only white space/],
+  [RequestCode.AUTH_UPDATE_USER, 'rocket', '', /^0/],
+])('answers request %d for the user %j with the password %j by %s', (code, username, password, answer) => {
+  const directory = new Directory();
+  directory.createUser('rocket', { password: 'secret' });
+  const handlers = userRequests(directory, () => true, undefined, { accessKey: 'cluster', secretKey: 'of the nodes' });
+  const response = handlers[code]!(request(code, { username }, { password }));
+  expect(`${response.code} ${response.remark}`).toMatch(answer);
+});

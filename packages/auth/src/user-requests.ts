@@ -5,8 +5,8 @@ import { isEmpty, type Policies } from './acl';
 import { policiesJson, readPolicies, readPolicyType } from './acl-json';
 import type { Account, Directory } from './directory';
 import { AuthError } from './errors';
+import { checkNewUser, readRequestedInfo, type NodeCredentials } from './requested-user';
 import { readResource, resourceKey } from './resource';
-import { readUserInfo } from './user';
 
 type Handler = (request: RemotingCommand) => Response;
 
@@ -18,6 +18,7 @@ const done: Response = { code: ResponseCode.SUCCESS };
  * INVALID_PARAMETER or NO_PERMISSION response.
  * @param isSuper whether a Super user signed the request; only then are passwords returned
  * @param namesOf the broker's cluster, topics and groups, for policies on names that cannot be created any more
+ * @param nodes the cluster credentials, whose name no other user may have
  * @returns handlers by request code
  * @source AdminBrokerProcessor, UserInfo, AclInfo
  */
@@ -25,6 +26,7 @@ export function userRequests(
   directory: Directory,
   isSuper: (request: RemotingCommand) => boolean,
   namesOf?: ExistingNames,
+  nodes?: NodeCredentials,
 ): Readonly<Record<number, Handler>> {
   // Not in `readPolicies`, which also reads the stored ones.
   const newPolicies = (json: unknown): Policies => {
@@ -44,11 +46,14 @@ export function userRequests(
   });
   const handlers: Record<number, Handler> = {
     [RequestCode.AUTH_CREATE_USER]: (request) => {
-      directory.createUser(usernameOf(request), readUserInfo(Requests.AuthCreateUser.body.of(request)));
+      const username = usernameOf(request);
+      const info = readRequestedInfo(Requests.AuthCreateUser.body.of(request));
+      checkNewUser(username, info, nodes);
+      directory.createUser(username, info);
       return done;
     },
     [RequestCode.AUTH_UPDATE_USER]: (request) => {
-      directory.updateUser(usernameOf(request), readUserInfo(Requests.AuthUpdateUser.body.of(request)));
+      directory.updateUser(usernameOf(request), readRequestedInfo(Requests.AuthUpdateUser.body.of(request)));
       return done;
     },
     [RequestCode.AUTH_DELETE_USER]: (request) => {

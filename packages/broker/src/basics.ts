@@ -15,7 +15,7 @@ import { routeDamageRequests } from './handlers/admin/damage-requests';
 import { routeDeliveryFacts } from './handlers/admin/delivery-facts';
 import { routeMissingFilesRequest } from './handlers/admin/missing-files-request';
 import { routeOwedMessagesRequest } from './handlers/admin/owed-messages-request';
-import { routePermissionRequest } from './handlers/admin/permission-request';
+import { routePermissionRequests } from './handlers/admin/permission-requests';
 import { routeQueryRequests } from './handlers/admin/query-requests';
 import { routeRateRequests } from './handlers/admin/rate-requests';
 import { routeReplicationRequests } from './handlers/admin/replication-requests';
@@ -154,7 +154,7 @@ const operators: Basic = {
     routeDamageRequests(requests, core);
     routeMissingFilesRequest(core);
     routeOwedMessagesRequest(core);
-    routePermissionRequest(core);
+    routePermissionRequests(core);
     routeRequeueDeadLetters(core);
     routeStatsRequests(requests, core);
     routeRateRequests(core);

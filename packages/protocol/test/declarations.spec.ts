@@ -19,7 +19,12 @@ describe('the catalog', () => {
       ({ permissions }) => permissions === 'authenticated' || permissions.length === 0,
     );
     expect(new Set(free)).toEqual(
-      new Set([Requests.SendReplyMessage, Requests.SendReplyMessageV2, Requests.CheckPermission]),
+      new Set([
+        Requests.SendReplyMessage,
+        Requests.SendReplyMessageV2,
+        Requests.CheckPermission,
+        Requests.GetPermittedConfigs,
+      ]),
     );
   });
 

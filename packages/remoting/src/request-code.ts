@@ -189,6 +189,8 @@ export const RequestCode = {
   COUNT_DELAYED_MESSAGES: 30071,
   /** For previews: whether the sender may send another request. */
   CHECK_PERMISSION: 30072,
+  /** For a user who may not list all topics and groups: those that it may read. */
+  GET_PERMITTED_CONFIGS: 30073,
   /** For tools: appends the dead letters again that a redrive or discard passes over. */
   REQUEUE_DEAD_LETTERS: 30090,
   POP_MESSAGE: 200050,

@@ -1,6 +1,6 @@
 import { RequestCode, optional, orElse, text } from '@batonmq/remoting';
 import { jsonBody } from '../bodies/codecs';
-import { aclInfo, userInfo, type AclInfo, type UserInfo } from '../bodies/metadata';
+import { aclInfo, groupConfig, topicConfig, userInfo, type AclInfo, type UserInfo } from '../bodies/metadata';
 import { boolean, list, maybe, number, object, string, table, unknown } from '../bodies/schemas';
 import { defineRequest } from '../define-request';
 import { readCluster, updateCluster } from '../permissions';
@@ -126,6 +126,15 @@ export const CheckPermission = defineRequest({
   code: RequestCode.CHECK_PERMISSION,
   body: jsonBody(object({ code: number, header: table(string) })),
   response: { body: jsonBody(object({ isAllowed: boolean })) },
+  servedBy: 'broker',
+  retry: 'idempotent',
+  permissions: 'authenticated',
+});
+
+/** BatonMQ extension: the topics and groups on which the sender has Get. */
+export const GetPermittedConfigs = defineRequest({
+  code: RequestCode.GET_PERMITTED_CONFIGS,
+  response: { body: jsonBody(object({ topics: list(topicConfig), groups: list(groupConfig) })) },
   servedBy: 'broker',
   retry: 'idempotent',
   permissions: 'authenticated',

@@ -103,8 +103,12 @@ export const accessControl = standardCapability(declaration, (core: Core, settin
   if (access.settings.authorizationEnabled) core.publishers = access.publishers;
   core.remoting.signWith(access.sign);
 
-  const handlers = userRequests(users, access.isSuper, (type) =>
-    type === 'cluster' ? [core.config.brokerClusterName] : (type === 'topic' ? core.topics : core.groups).keys(),
+  const handlers = userRequests(
+    users,
+    access.isSuper,
+    (type) =>
+      type === 'cluster' ? [core.config.brokerClusterName] : (type === 'topic' ? core.topics : core.groups).keys(),
+    access.settings.inner,
   );
   routeUserRequests(core, handlers, table, () => noUsersRemark(access.accounts));
   core.runtimeInfo.add(() => ({ forwardsUserChanges: 'true' }));

@@ -1,6 +1,7 @@
 import { Requests } from '@batonmq/protocol';
-import { ResponseCode, type RequestHandler, type Response } from '@batonmq/remoting';
+import { ResponseCode, type RemotingCommand, type RequestHandler, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
+import type { MetadataChange } from '../../core/metadata/metadata-table';
 import { masterOnly } from '../../handlers/topic-requests';
 import type { UserTable } from './user-table';
 
@@ -22,7 +23,7 @@ type LocalHandler = (...request: Parameters<RequestHandler>) => Response;
  * @param noUsersRemark the temporary error while this broker does not have the users
  */
 export function routeUserRequests(
-  { requests, role, metadataLog }: Pick<BrokerCore, 'requests' | 'role' | 'metadataLog'>,
+  { requests, role, metadataLog, tenants }: Pick<BrokerCore, 'requests' | 'role' | 'metadataLog' | 'tenants'>,
   localHandlers: Readonly<Record<number, LocalHandler>>,
   users: UserTable,
   noUsersRemark: () => string | undefined,
@@ -36,12 +37,18 @@ export function routeUserRequests(
     });
   }
 
+  const consequencesOf = (request: RemotingCommand): MetadataChange[] => {
+    if (request.code !== Requests.AuthDeleteUser.code) return [];
+    const { username } = Requests.AuthDeleteUser.header.of(request);
+    return tenants.userDeletions.flatMap((changesOf) => changesOf(username));
+  };
+
   for (const { code } of userChanges) {
     const handler = localHandlers[code] as LocalHandler;
     requests.handle(code, async (request, peer) => {
       masterOnly(role);
       const { result: response, changes } = users.stage(() => handler(request, peer));
-      if (response.code === 0) await metadataLog.commit(changes);
+      if (response.code === 0) await metadataLog.commit([...changes, ...consequencesOf(request)]);
       return response;
     });
   }

@@ -31,6 +31,9 @@ export const quotas = standardCapability(declaration, (core: Core) => {
   const rows = table.confirmed;
   const buckets = new TokenBuckets((user, rate) => rows.get(user)?.[rate] ?? rows.get(DEFAULT_QUOTA)?.[rate] ?? 0);
   table.onChange(() => buckets.clear());
+  tenants.userDeletions.push((username) =>
+    username === DEFAULT_QUOTA || table.get(username) === undefined ? [] : [table.change(username, undefined)],
+  );
 
   const { inner, accepted } = readAuthSettings(core.config);
   const nodeUsers = [inner?.accessKey, accepted?.accessKey];

@@ -1,6 +1,7 @@
 import type { Principal, NodeAccess } from '@batonmq/auth';
 import { ForwardingHeader } from '@batonmq/protocol';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
+import type { MetadataChange } from '../metadata/metadata-table';
 
 /** Bounds how long a revoked user receives messages. RocketMQ's clients and proxy wait no longer by default. */
 const MAX_AUTHORIZED_WAIT_MS = 20_000;
@@ -13,6 +14,9 @@ export class Tenants {
   access:
     | Pick<NodeAccess['authorizer'], 'principalOf' | 'signerOf' | 'originOf' | 'alsoAllows' | 'hasUser'>
     | undefined;
+
+  /** Each returns the changes that remove what it keeps under a user's name, so that no later user inherits it. */
+  readonly userDeletions: ((username: string) => MetadataChange[])[] = [];
 
   get hasAccessControl(): boolean {
     return this.access !== undefined;

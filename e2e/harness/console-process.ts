@@ -6,6 +6,7 @@ export interface ConsoleProcess {
   readonly url: string;
   /** Its standard error so far. */
   log(): string;
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void;
   stop(): Promise<void>;
 }
 
@@ -17,6 +18,7 @@ export async function startMqconsole(nameServers: string, ...flags: string[]): P
   return {
     url: /https?:\S+/.exec(program.stdout)?.[0] ?? '',
     log: () => program.stderr,
+    signal: (signal) => program.signal(signal),
     stop: async () => void (await program.kill('SIGTERM')),
   };
 }

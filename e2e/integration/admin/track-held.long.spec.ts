@@ -23,7 +23,7 @@ it.each([{ delayMs: 30_000 }, { delayLevel: 4 }])(
     expect(await run(admin.topics.delayed('orders'))).toEqual({ count: 1, isComplete: true });
     expect((await run(admin.search.byKey('orders', 'order-1', 10))).items).toMatchObject([{ topic: 'orders' }]);
     for (const id of [receipt.messageId, receipt.offsetMessageId]) {
-      expect(await where(id)).toEqual({ billing: 'consumed/committed' });
+      expect(await where(id)).toEqual({ billing: 'passed/committed' });
     }
   },
 );
@@ -46,7 +46,7 @@ it('tells the outcomes of transactions apart', async () => {
     await pass(6000);
     return messageId;
   };
-  expect(await where(await end('commit'))).toEqual({ billing: 'consumed/committed' });
+  expect(await where(await end('commit'))).toEqual({ billing: 'passed/committed' });
   expect(await where(await end('rollback'))).toEqual({ billing: 'cancelled/rolled-back' });
   const open = await end('unknown');
   expect(await where(open)).toEqual({ billing: 'waiting/undecided' });

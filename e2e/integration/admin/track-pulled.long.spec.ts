@@ -24,10 +24,10 @@ it('applies the filter of each group, and does not guess that of an offline one'
   await order({ tags: 'x', properties: { price: '100' } });
   await pass(30_000);
   expect(await where(id)).toEqual({
-    billing: 'consumed/committed',
-    tag: 'consumed/committed',
+    billing: 'passed/committed',
+    tag: 'passed/committed',
     'other-tag': 'filtered/filter',
-    sql: 'consumed/committed',
+    sql: 'passed/committed',
     'other-sql': 'filtered/filter',
     caches: 'unknown/broadcast',
     mixed: 'unknown/filters-differ',
@@ -45,7 +45,7 @@ it.each([{}, { retryDelayMs: 10_000 }])('follows a retry, a dead letter and a re
   const id = await order();
   expect((await track(id)).groups).toMatchObject([
     { state: 'retried', reason: 'retry-scheduled', attempt: 2, dueMs: expect.any(Number) },
-    { state: 'consumed' },
+    { state: 'passed' },
   ]);
   await pass(15_000);
   const [letter] = await run(admin.messages.all('%DLQ%billing'));
@@ -54,7 +54,7 @@ it.each([{}, { retryDelayMs: 10_000 }])('follows a retry, a dead letter and a re
   handle = succeed;
   await run(admin.deadLetters.redrive('billing'));
   await pass(10_000);
-  expect(await where(id)).toEqual({ billing: 'consumed/retry-consumed', shipping: 'consumed/committed' });
+  expect(await where(id)).toEqual({ billing: 'consumed/retry-consumed', shipping: 'passed/committed' });
 });
 
 it('tells the messages of a batch apart, and a retry that waits for its group', async () => {
@@ -62,7 +62,7 @@ it('tells the messages of a batch apart, and a retry that waits for its group', 
   const consumer = await consume({}, ({ body }) => (String(body) === 'bad' ? decline() : succeed()));
   const [good, bad] = await send('good', 'bad');
   await pass(6000);
-  expect(await where(good!.offsetMessageId)).toEqual({ billing: 'consumed/committed' });
+  expect(await where(good!.offsetMessageId)).toEqual({ billing: 'passed/committed' });
   await run(consumer.stop());
   await pass(10_000);
   expect(await where(bad!.messageId)).toEqual({ billing: 'retried/retry-waiting' });
@@ -87,8 +87,8 @@ it('does not call a message consumed that a late start or a reset has skipped', 
   await pass(30_000);
   const next = await order();
   const skipped = 'unknown/skipped';
-  expect(await where(id)).toEqual({ billing: skipped, last: skipped, timed: skipped, first: 'consumed/committed' });
-  expect(new Set(Object.values(await where(next)))).toEqual(new Set(['consumed/committed']));
+  expect(await where(id)).toEqual({ billing: skipped, last: skipped, timed: skipped, first: 'passed/committed' });
+  expect(new Set(Object.values(await where(next)))).toEqual(new Set(['passed/committed']));
 });
 
 it('does not call a message consumed once the evidence against that is gone', async () => {
@@ -104,9 +104,9 @@ it('does not call a message consumed once the evidence against that is gone', as
   expect(await where(id)).toEqual({
     billing: 'unknown/dead-letters-deleted',
     last: 'unknown/start-unknown',
-    first: 'consumed/committed',
+    first: 'passed/committed',
   });
-  expect(await where(await order())).toMatchObject({ last: 'consumed/committed' });
+  expect(await where(await order())).toMatchObject({ last: 'passed/committed' });
 });
 
 it('cannot rule out a retry without the key index', async () => {
@@ -163,7 +163,7 @@ it('uses the offsets of the right replica group, and names what it may not or ca
   await cluster.world.run(6000);
   const where = (user: string, brokerName: string) =>
     tracker(cluster, new Admin(as(user)), topic).where(ids.get(brokerName)!);
-  expect(await where('viewer', A)).toEqual({ billing: 'consumed/committed' });
+  expect(await where('viewer', A)).toEqual({ billing: 'passed/committed' });
   expect(await where('viewer', B)).toEqual({ billing: 'waiting/fetched' });
   expect(await where('tenant', A)).toEqual({ billing: 'unknown/failed' });
 

@@ -5,20 +5,14 @@ import type { Acl, ReplicaGroup, User } from '@batonmq/admin';
 import { LocalCluster } from 'batonmq';
 import { startMqconsole } from '../../harness/console-process';
 import { interopSuite } from '../../harness/jest/interop-suite';
+import { ACCESS, ADMIN } from './support/access-keys';
 import { everyAction } from './support/every-action';
 import { mqadminJson } from './support/mqadmin-json';
 import { useScene } from './support/scene';
 import { Shop } from './support/shop';
 import { Tab, soon } from './support/tab';
 
-const ADMIN = { accessKey: 'admin', secretKey: 'admin-password' };
 const SIGNED = ['--accessKey', ADMIN.accessKey, '--secretKey', ADMIN.secretKey];
-const ACCESS = {
-  authenticationEnabled: 'true',
-  authorizationEnabled: 'true',
-  innerClientAuthenticationCredentials: JSON.stringify({ accessKey: 'cluster', secretKey: 'cluster-password' }),
-  initAuthenticationUser: JSON.stringify({ username: ADMIN.accessKey, password: ADMIN.secretKey }),
-};
 /** The read-only user of docs/operations/console.md. */
 const VIEWER_POLICIES = {
   'Cluster:*': ['Get', 'List'],
@@ -96,7 +90,9 @@ interopSuite('the web console on a cluster with access control', ['chromium'], (
 
   it('manages quotas', async () => {
     const { tab } = scene;
-    expect(await tab.perform('Add quota', { 'Bytes sent per second': '1000000' })).toBe('Saved Every user');
+    expect(await tab.perform('Add quota', { User: 'Every user', 'Bytes sent per second': '1000000' })).toBe(
+      'Saved Every user',
+    );
     expect(await mqadmin('listQuota -c DefaultCluster')).toMatchObject([{ username: '*', sentBytes: 1_000_000 }]);
     await tab.perform('Edit the quota of Every user', { 'Bytes sent per second': '' });
     expect(await mqadmin('listQuota -c DefaultCluster')).toEqual([]);

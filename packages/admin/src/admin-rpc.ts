@@ -10,6 +10,7 @@ import {
   type RequestHeader,
 } from '@batonmq/remoting';
 import { changeEach } from './change-each';
+import { Denials } from './denials';
 
 export interface AdminRequest extends OutgoingRequest {
   readonly timeoutMs?: number;
@@ -19,11 +20,15 @@ const TIMEOUT_MS = 5000;
 
 /** Sends admin requests and names the failed operation in errors. */
 export class AdminRpc {
+  readonly denials: Denials;
+
   /** @param cluster the one to which the session is limited, if any */
   constructor(
     readonly session: Session,
     readonly cluster?: string,
-  ) {}
+  ) {
+    this.denials = new Denials(session.host.clock);
+  }
 
   /**
    * @param what the operation, for the error message

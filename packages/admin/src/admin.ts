@@ -23,6 +23,7 @@ import { MessageAdmin } from './messages';
 import { exportMetadata, type MetadataExport, type MetadataExportOptions } from './metadata-export';
 import { owedMessagesOf, type Owed } from './owed-messages';
 import { NameServerAdmin } from './name-server-admin';
+import { OwnRights } from './own-rights';
 import { OffsetAdmin } from './offsets';
 import type { SwitchPlan } from './placement/plan-switches';
 import { switchPlan, type SwitchGoal } from './placement/switch-plan';
@@ -76,6 +77,8 @@ export class Admin {
   readonly nameServers: NameServerAdmin;
   readonly controllers: ControllerAdmin;
   readonly access: AccessAdmin;
+  /** @internal */
+  readonly rights: OwnRights;
   readonly views: ClusterViews;
   readonly search: MessageSearch;
   /** For lists that show only the start of each body: no more than 256 bytes of it are decompressed. */
@@ -102,6 +105,7 @@ export class Admin {
     this.nameServers = new NameServerAdmin(this.rpc);
     this.controllers = new ControllerAdmin(this.rpc, options.controllers ?? '');
     this.access = new AccessAdmin(this.rpc);
+    this.rights = new OwnRights(this, this.rpc);
 
     const reach = new Reachability(this, this.session.host);
     this.views = new ClusterViews(this, reach);

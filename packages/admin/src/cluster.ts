@@ -4,7 +4,6 @@ import { DEFAULT_TOPIC } from '@batonmq/message';
 import { Requests, readDiagnostics } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import type { AdminRpc } from './admin-rpc';
-import { isDenied } from './errors';
 import { releaseOf, type Release } from './release';
 
 /** The brokers and clusters registered with a name server. */
@@ -101,24 +100,18 @@ export async function routedBrokers(rpc: AdminRpc, topic: string): Promise<Broke
  * A user with rights only on some topics or groups may not list the brokers, but finds them in routes. Each broker has
  * a topic with its cluster's name, and by default the template topic, whose route every user may read.
  */
-async function visibleBrokers(
-  rpc: AdminRpc,
-  selector: BrokerSelector,
-  topic: string | undefined,
-): Promise<BrokerLocation[]> {
-  try {
-    return locationsOf(await clusterInfo(rpc));
-  } catch (error) {
-    if (!isDenied(error)) throw error;
-    const names = [topic, selector.cluster, DEFAULT_TOPIC].filter((one) => one !== undefined);
+function visibleBrokers(rpc: AdminRpc, selector: BrokerSelector, topic: string | undefined): Promise<BrokerLocation[]> {
+  const inRoutes = async (): Promise<BrokerLocation[] | undefined> => {
+    const cluster = selector.cluster ?? (rpc.cluster || undefined);
+    const names = [topic, cluster, DEFAULT_TOPIC].filter((one) => one !== undefined);
     const routes = await Promise.all(names.map((name) => routedBrokers(rpc, name).catch(() => [])));
     // Without a selection, the template topic's route would add other clusters, which do not know this user.
-    const isSelective = selector.cluster !== undefined || selector.address !== undefined;
+    const isSelective = cluster !== undefined || selector.address !== undefined;
     const listed = isSelective ? routes.flat() : (routes.find((route) => route.length > 0) ?? []);
     const routed = new Map(listed.map((one) => [one.address, one]));
-    if (routed.size > 0 || selector.address !== undefined) return [...routed.values()];
-    throw error;
-  }
+    return routed.size > 0 || selector.address !== undefined ? [...routed.values()] : undefined;
+  };
+  return rpc.denials.orNarrower('brokers', async () => locationsOf(await clusterInfo(rpc)), inRoutes);
 }
 
 /**

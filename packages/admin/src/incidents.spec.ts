@@ -25,9 +25,20 @@ it('groups the steps of an incident, and keeps their worst loss', () => {
   const other = election({ brokerName: 'b' });
   const second = election({ masterEpoch: 3 });
   const first = election({ lossRisk: 'forced' });
-  expect(incidentsOf([third, second, other, first])).toEqual([
+  expect(incidentsOf([third, second, other, first])).toMatchObject([
     { steps: [third], loss: { verdict: 'none' } },
     { steps: [first, second], loss: { verdict: 'possible' } },
     { steps: [other], loss: { verdict: 'none' } },
   ]);
 });
+
+it.each([
+  ['master-disconnected', 9, true],
+  ['master-lost', 9, false],
+  ['master-restarted', 9, false],
+  ['master-lost', 5, true],
+])('an incident with the cause %s since %d has a known start: %s', (cause, sinceMs, isStartKnown) =>
+  expect(incidentsOf([election({ cause, sinceMs, timeMs: 9, formerMasterBrokerId: 1 })])).toMatchObject([
+    { isStartKnown },
+  ]),
+);

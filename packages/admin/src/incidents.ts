@@ -21,6 +21,8 @@ export interface Incident {
   readonly steps: readonly [Election, ...Election[]];
   /** The worst of the steps. */
   readonly loss: Loss;
+  /** False if no controller saw the master go. The incident then began before `sinceMs`, and lasted longer. */
+  readonly isStartKnown: boolean;
 }
 
 export function lossOf({ lossRisk, missingBytes = 0, truncations, lastMasterBrokerId }: Election): Loss {
@@ -37,6 +39,13 @@ const VERDICTS: readonly Loss['verdict'][] = ['none', 'unknown', 'possible', 'lo
 const worseFirst = (a: Loss, b: Loss): number =>
   VERDICTS.indexOf(b.verdict) - VERDICTS.indexOf(a.verdict) || (b.bytes ?? 0) - (a.bytes ?? 0);
 
+/** With these causes, a controller has found the master missing, and not seen it go. */
+const FOUND_MISSING: readonly string[] = ['master-lost', 'master-restarted', 'broker-request'];
+
+/** Takes the first step of an incident. */
+const isStartKnown = ({ cause, sinceMs, timeMs, formerMasterBrokerId }: Election): boolean =>
+  !FOUND_MISSING.includes(cause) || sinceMs < timeMs || formerMasterBrokerId === undefined;
+
 /** Groups the entries of a history by incident. Both are newest first. */
 export function incidentsOf(elections: readonly Election[]): Incident[] {
   const byStart = new Map<string, Incident['steps']>();
@@ -44,5 +53,9 @@ export function incidentsOf(elections: readonly Election[]): Incident[] {
     const key = `${one.sinceMs} ${one.brokerName}`;
     byStart.set(key, [one, ...(byStart.get(key) ?? [])]);
   }
-  return [...byStart.values()].map((steps) => ({ steps, loss: steps.map(lossOf).sort(worseFirst)[0] as Loss }));
+  return [...byStart.values()].map((steps) => ({
+    steps,
+    loss: steps.map(lossOf).sort(worseFirst)[0] as Loss,
+    isStartKnown: isStartKnown(steps[0]),
+  }));
 }

@@ -28,6 +28,7 @@ export { incidentsOf } from './incidents';
 export { hasCondition } from './dead-letters/selection';
 export { exactText, formatMessageLine, messageJson, parseMessageLine } from './message-files/message-line';
 export type { ImportedMessage, TopicImporter } from './message-files/topic-importer';
+export type { Scope } from './own-rights';
 export type { Owed } from './owed-messages';
 export type { RoutedQueue } from './messages';
 export { queueCountsOf } from './queue-counts/queue-counts';
@@ -42,7 +43,9 @@ export type { GroupDetail, GroupMember, QueueDetail } from './views/group-detail
 export type { ScanCursor } from './views/message-scan';
 export type { NodeState, PartialList } from './views/reachability';
 export type { TopicSize } from './views/topic-detail';
-export type { ControllerView, ServerView, ReplicaGroupView, ReplicaView } from './views/topology';
+export { sumOfKnown } from './views/group-lags';
+export type { ReplicaGroupView, ReplicaRole, ReplicaView, Sends } from './views/replica-group';
+export type { ControllerView, ServerView } from './views/topology';
 export type { TopicGroup } from './views/topic-groups';
 export { lagOf } from './lag';
 export { isSecretKey } from './secret-keys';

@@ -165,9 +165,11 @@ export class MessageAdmin {
     return this.query(topic, tags, search, { indexType: 'T' }, (message) => message.tags === tags);
   }
 
-  /** Finds messages by `messageId`, including duplicates stored by retries. */
-  byMessageId(topic: string, id: string, search: KeySearch = {}): Promise<Delivery[]> {
-    return this.query(topic, id, search, { byUniqueKey: true }, ({ messageId }) => messageId === id);
+  /** Finds messages by `messageId`, including duplicates stored by retries. Hex digits may be in lower case. */
+  async byMessageId(topic: string, id: string, search: KeySearch = {}): Promise<Delivery[]> {
+    const found = await this.query(topic, id, search, { byUniqueKey: true }, ({ messageId }) => messageId === id);
+    const isLowerHex = /^[0-9a-f]+$/.test(id) && id !== id.toUpperCase();
+    return found.length === 0 && isLowerHex ? this.byMessageId(topic, id.toUpperCase(), search) : found;
   }
 
   /**

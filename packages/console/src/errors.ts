@@ -1,4 +1,5 @@
-import { isDenied } from '@batonmq/admin';
+import { isDenied, responseCodeOf } from '@batonmq/admin';
+import { ResponseCode } from '@batonmq/admin/internals';
 import { BatonError, codeOf, textOf } from '@batonmq/host';
 
 const STATUS_CODES = {
@@ -14,8 +15,10 @@ const STATUS_CODES = {
   /** The cluster's access control rejected the request. */
   DENIED: 403,
   NOT_FOUND: 404,
-  /** The name is taken, the cluster has changed since the preview, or the change would hide messages. */
+  /** The name is taken, or the cluster has changed since the preview. */
   CONFLICT: 409,
+  /** The change of a topic's queues would leave messages unread. */
+  HIDES_MESSAGES: 409,
   /** The name servers have several clusters, and the option `cluster` is not set. */
   CLUSTER_REQUIRED: 409,
   TOO_MANY_REQUESTS: 429,
@@ -34,20 +37,23 @@ export class ConsoleError extends BatonError<ConsoleErrorCode> {}
 export interface Failure {
   readonly code: ConsoleErrorCode;
   readonly message: string;
+  /** For an entry of `REFUSALS`, which the UI can translate. Any other message quotes a server or a library. */
+  readonly refusal?: { readonly name: string; readonly values: Readonly<Record<string, string | number>> } | undefined;
 }
 
 export function failureOf(error: unknown): Failure & { readonly status: number } {
   const code = classify(error);
-  return { code, message: textOf(error), status: STATUS_CODES[code] };
+  const { refusal } = error instanceof ConsoleError ? (error as Partial<Failure>) : {};
+  return { code, message: textOf(error), ...(refusal && { refusal }), status: STATUS_CODES[code] };
 }
 
 function classify(error: unknown): ConsoleErrorCode {
   if (error instanceof ConsoleError) return error.code;
   if (isDenied(error)) return 'DENIED';
+  if (responseCodeOf(error) === ResponseCode.INVALID_PARAMETER) return 'BAD_REQUEST';
   if (error instanceof BatonError) {
     const code = codeOf(error);
     if (code === 'NO_ROUTE' || code === 'NOT_FOUND') return 'NOT_FOUND';
-    if (code === 'HIDES_MESSAGES') return 'CONFLICT';
     return code === 'BAD_OPTION' ? 'BAD_REQUEST' : 'CLUSTER_ERROR';
   }
   // Fastify's errors have a status code.

@@ -38,6 +38,7 @@ function cluster(registered = ['a', 'b'], brokerIdOfB = 0) {
       delete: change,
     },
     groups: {
+      exists: async () => true,
       findConfig: async (address: string, groupName: string) => (address === 'a' ? { groupName, ...GROUP } : undefined),
       save: change,
       delete: change,
@@ -49,7 +50,12 @@ function cluster(registered = ['a', 'b'], brokerIdOfB = 0) {
     previews: { deadLetters: { read: () => [] } },
   };
   const groups = ['a', 'b'].map((brokerName) => ({ cluster: 'main', brokerName }));
-  const workspace = { admin, user: 'root', topology: { get: async () => ({ groups }) } } as unknown as Workspace;
+  const workspace = {
+    admin,
+    user: 'root',
+    seesCluster: true,
+    topology: { get: async () => ({ groups }) },
+  } as unknown as Workspace;
   const endpoints = { ...queries, ...actions };
   const run = (name: keyof typeof endpoints, input: object) => endpoints[name].run(workspace, input);
   return { change, resizeOrder, resize, queueResize, run };
@@ -131,7 +137,10 @@ it.each([
 ] as const)('%s changes nothing if that would hide messages, unless it is allowed', async (name, input) => {
   const { run, change, resize, queueResize } = cluster();
   resize.check.mockRejectedValueOnce(new BatonError('HIDES_MESSAGES', '3 unread messages'));
-  expect(await run(name, input).catch(failureOf)).toMatchObject({ status: 409, message: '3 unread messages' });
+  expect(await run(name, input).catch(failureOf)).toMatchObject({
+    status: 409,
+    message: expect.stringMatching(/^3 unread messages/),
+  });
   expect(resize.check).toHaveBeenCalledWith([expect.objectContaining({ after: expect.objectContaining(TOPIC) })]);
   expect(change).not.toHaveBeenCalled();
 

@@ -1,6 +1,8 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { REFUSALS, type RefusalName } from '../src/refusals';
 import { chinese } from '../ui/i18n/chinese';
+import { chineseRefusals } from '../ui/i18n/chinese-refusals';
 import { indentJson } from '../ui/pages/messages/indent-json';
 
 describe('the Chinese texts', () => {
@@ -9,6 +11,9 @@ describe('the Chinese texts', () => {
   it('have the placeholders of the English ones', () => {
     for (const [english, text] of Object.entries(chinese)) {
       expect(placeholdersOf(text)).toEqual(placeholdersOf(english));
+    }
+    for (const [name, [, english]] of Object.entries(REFUSALS)) {
+      expect(placeholdersOf(chineseRefusals[name as RefusalName])).toEqual(placeholdersOf(english));
     }
   });
 

@@ -37,4 +37,7 @@ export const localTime = (epochMs: number): string =>
 export const formatTime = (epochMs: Maybe): string =>
   epochMs && epochMs > 0 && epochMs < 2.5e14 ? localTime(epochMs).replace('T', ' ') : NONE;
 
+/** `HH:mm:ss` */
+export const formatClock = (epochMs: number): string => localTime(epochMs).slice(11);
+
 export const formatList = (items: readonly (string | number)[] | undefined): string => items?.join(', ') || NONE;

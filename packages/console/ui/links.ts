@@ -21,8 +21,8 @@ export const links = {
   deadLetters: (group: string) => `/dead-letters/${segment(group)}`,
   messages: (search: Values) => withSearch('/messages', search),
   messageById: (topic: string, id: string) => withSearch('/messages/view', { topic, id }),
-  message: (at: { topic: string; brokerName: string; queueId: number }, offset: number) =>
-    withSearch('/messages/view', { topic: at.topic, broker: at.brokerName, queue: at.queueId, offset }),
+  message: (at: { topic: string; brokerName: string; queueId: number }, offset: number, id?: string) =>
+    withSearch('/messages/view', { topic: at.topic, broker: at.brokerName, queue: at.queueId, offset, id }),
 };
 
 /** The state of a view, kept in the query string. Changing it replaces the history entry. */

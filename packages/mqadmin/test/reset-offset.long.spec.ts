@@ -57,15 +57,15 @@ afterAll(
 );
 
 it.each([
-  ['resetOffsetByTime -b broker-a -q 1 -o 5', 'replays 0 messages and skips 1', [4, 5]],
-  ['resetOffsetByTime -b {broker} -q 0 -o 1 -s whatever', 'replays 3 messages and skips 0', [1, 4]],
-  ['resetOffsetByTime -b {broker} -q 0 -s -1', 'replays 0 messages and skips 6', [10, 4]],
-  ['resetOffsetByTime -b broker-a -s 0', 'replays 8 messages and skips 0', [0, 0]],
-  ['resetOffsetByTime -s {later}', 'replays 4 messages and skips 0', [2, 2]],
-  ['resetOffsetByTime -s -1', 'replays 0 messages and skips 12', [10, 10]],
-  ['resetOffsetByTimeOld -s {later}', 'replays 4 messages and skips 0', [2, 2]],
-  ['resetOffsetByTimeOld -s -1', 'replays 0 messages and skips 12', [10, 10]],
-  ['skipAccumulatedMessage', 'replays 0 messages and skips 12', [10, 10]],
+  ['resetOffsetByTime -b broker-a -q 1 -o 5', 'replays 0 messages and skips up to 1', [4, 5]],
+  ['resetOffsetByTime -b {broker} -q 0 -o 1 -s whatever', 'replays up to 3 messages and skips 0', [1, 4]],
+  ['resetOffsetByTime -b {broker} -q 0 -s -1', 'replays 0 messages and skips up to 6', [10, 4]],
+  ['resetOffsetByTime -b broker-a -s 0', 'replays up to 8 messages and skips 0', [0, 0]],
+  ['resetOffsetByTime -s {later}', 'replays up to 4 messages and skips 0', [2, 2]],
+  ['resetOffsetByTime -s -1', 'replays 0 messages and skips up to 12', [10, 10]],
+  ['resetOffsetByTimeOld -s {later}', 'replays up to 4 messages and skips 0', [2, 2]],
+  ['resetOffsetByTimeOld -s -1', 'replays 0 messages and skips up to 12', [10, 10]],
+  ['skipAccumulatedMessage', 'replays 0 messages and skips up to 12', [10, 10]],
 ])(
   '%s %s',
   virtual.run(async (command, effect, expected) => {

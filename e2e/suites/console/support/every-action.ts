@@ -19,6 +19,7 @@ export const everyAction = (brokerId: number, masterEpoch: number) => ({
   updateUser: { username: 'admin', userType: 'Normal', userStatus: 'disable' },
   deleteUser: { username: 'admin' },
   savePolicy: { username: 'viewer', resource: '*', decision: 'Allow', actions: ['All'], sourceIps: [] },
+  updatePolicy: { username: 'viewer', resource: 'Topic:*', actions: ['All'] },
   saveQuota: { username: '*', sentMessages: 1, sentBytes: 1, readBytes: 1, changes: 1 },
   deleteQuota: { username: '*' },
   deletePolicy: { username: 'viewer', resource: 'Topic:*' },

@@ -69,17 +69,19 @@ export function groupTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
     await soon('the group has caught up', async () => expect((await progress('shipping')).lag).toBe(0));
     await tab.page.goto('/groups/shipping');
     await tab.begin('Reset offsets', { 'Reset to': 'The oldest message' });
-    await tab.sees(`Messages delivered again: ${ORDERS}. Messages skipped: 0.`);
+    await tab.sees(`Messages delivered again: up to ${ORDERS}. Messages skipped: 0.`);
     await tab.check('group-reset');
     await tab.click('Cancel');
     expect((await progress('shipping')).lag).toBe(0);
 
-    expect(await tab.perform('Reset offsets', { Time: '2020-01-01T00:00' })).toBe('The offsets of shipping were reset');
+    expect(await tab.perform('Reset offsets', { 'Reset to': 'A point in time', Time: '2020-01-01T00:00' })).toBe(
+      'The offsets of shipping were reset',
+    );
     expect((await progress('shipping')).lag).toBe(ORDERS);
     await tab.sees(/no member of the group \S+ is online/);
 
     await tab.begin('Reset offsets', { 'Reset to': 'The end (skip the backlog)' });
-    await tab.sees(`Messages delivered again: 0. Messages skipped: ${ORDERS}.`);
+    await tab.sees(`Messages delivered again: 0. Messages skipped: up to ${ORDERS}.`);
     const previewed = (await tab.rows('Preview')).map((row) => row[2]);
     await tab.confirm();
     const { queues } = await progress('shipping');
@@ -98,7 +100,7 @@ export function groupTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
     expect(await tab.confirm()).toBe('Created audit');
     expect(await config()).toMatchObject({ retryMaxTimes: 3, consumeEnable: true });
     await tab.click('audit');
-    await tab.sees('The group has not consumed anything yet.');
+    await tab.sees('The group has committed nothing yet');
     expect(await tab.perform('Edit', { 'Allow consuming': false })).toBe('Saved audit');
     expect(await config()).toMatchObject({ retryMaxTimes: 3, consumeEnable: false });
     await tab.sees('consuming is disabled for the group audit');

@@ -35,6 +35,18 @@ export function liteTopicTests(scene: Scene<LocalCluster>): void {
       expect((await tab.rows('Lite topic'))[0]?.slice(0, 3)).toEqual(['broker-a', '0', '2']),
     );
     await tab.check('lite-topics');
+    await tab.page.goto('/groups');
+    await soon('its lag in the list', async () =>
+      expect(await tab.rows('Consumer groups')).toEqual([['archive', 'Offline', '0', '3', 'replies']]),
+    );
+    await tab.click('archive');
+    await tab.sees('The group reads the lite topics of replies.');
+    expect(await tab.value('Lag')).toBe('3');
+    await tab.page.goto('/topics/replies');
+    await soon('the group of the parent', async () =>
+      expect(await tab.rows('Consumer groups')).toEqual([['archive', 'Offline', '0', '3']]),
+    );
+    await tab.page.goto('about:blank');
     await cluster.admin.groups.delete(address, 'archive', true);
     await cluster.admin.topics.delete('replies', {});
   });

@@ -5,8 +5,10 @@ import { startMqconsole, type ConsoleProcess } from '../../../harness/console-pr
 import { removeTemporaryDirectory, temporaryDirectory } from '../../../harness/paths';
 import { Tab } from './tab';
 
+type Servers = Pick<Cluster, 'namesrvAddress' | 'start' | 'stop'>;
+
 /** A cluster, a console and a tab on it. The fields are set before the first test. */
-export interface Scene<C extends Cluster> {
+export interface Scene<C extends Servers> {
   readonly cluster: C;
   readonly browser: Browser;
   readonly mqconsole: ConsoleProcess;
@@ -16,7 +18,7 @@ export interface Scene<C extends Cluster> {
 }
 
 /** Registers the hooks of a suite. A test fails if it leaves a browser error that it has not taken. */
-export function useScene<C extends Cluster>(create: (directory: string) => C, ...flags: string[]): Scene<C> {
+export function useScene<C extends Servers>(create: (directory: string) => C, ...flags: string[]): Scene<C> {
   const cleanUps: (() => Promise<unknown>)[] = [];
   const scene = { defer: (cleanUp) => void cleanUps.unshift(cleanUp) } as Scene<C>;
   beforeAll(async () => {

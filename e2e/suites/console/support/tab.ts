@@ -159,9 +159,9 @@ export class Tab {
       .filter((th) => (th.matches('.end') ? ['State', '状态'] : ['Lag', '堆积']).includes(th.textContent))
       .filter((th) => th.getBoundingClientRect().right > th.closest('.table').getBoundingClientRect().right + 1)
       .map((th) => th.textContent)`);
-    // On a phone, so must everything in a list of messages.
+    // On a phone, so must everything in a list of messages or policies, and in a dialog.
     const cutMessages = await this.page.evaluate(`innerWidth < 600 &&
-      [...document.querySelectorAll('.table:is([aria-label="Messages"], [aria-label="消息"])')]
+      [...document.querySelectorAll('.table.stacked, dialog .table')]
         .some((list) => list.scrollWidth > list.clientWidth + 1)`);
     const expected = { name, found: [], overflow: false, hiddenColumns: [], cutMessages: false };
     expect({ name, found, overflow, hiddenColumns, cutMessages }).toEqual(expected);

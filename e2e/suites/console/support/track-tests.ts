@@ -59,13 +59,13 @@ export function trackTests(scene: Scene<Cluster>, brokers: 'BatonMQ' | 'RocketMQ
     clients.push(popping);
     await soon('the pop', async () => expect(await popping.receive()).toHaveLength(1));
     await shows('now', {
-      't-all': 'Consumed',
+      't-all': 'Offset passed',
       't-broadcast': 'Unknown',
       't-dead': 'Dead-lettered',
       't-ordered': 'Waiting',
       't-pop': brokers === 'BatonMQ' ? 'Waiting' : 'Unknown',
       't-retry': 'Retried',
-      't-sql': 'Consumed',
+      't-sql': 'Offset passed',
       't-sql-other': 'Filtered out',
       't-tag': 'Filtered out',
     });

@@ -44,7 +44,7 @@ export function matcherOf(selection: DeadLetterSelection): (letter: DeadLetter) 
   const isPeriod = typeof beginMs === 'number' && typeof endMs === 'number' && beginMs <= endMs;
   check('period', isPeriod, 'a beginning that is not after the end, in epoch ms', [beginMs, endMs]);
 
-  const wanted = ids && new Set(ids);
+  const wanted = ids && new Set(ids.flatMap((id) => [id, id.toUpperCase()]));
   return ({ messageId, keys, properties, failureReason, deadSinceMs }) =>
     (wanted === undefined || wanted.has(messageId)) &&
     (key === undefined || keys.includes(key) || properties.get('__SHARDINGKEY') === key) &&

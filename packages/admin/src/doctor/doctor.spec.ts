@@ -437,7 +437,9 @@ it.each([
 it('shows recent log entries only under a finding about their server, and warns only of errors that recur', () => {
   const entry = { level: 'error', count: 3, agoMs: 2000, isRecurring: false } as const;
   const log = [
-    { ...entry, text: 'slow', level: 'warn', isRecurring: true },
+    { ...entry, text: 'slow disk', level: 'warn', isRecurring: true },
+    { ...entry, text: 'a consumer has another filter', level: 'warn', isRecurring: true },
+    { ...entry, text: 'the disk was slow', level: 'warn', agoMs: 104_000 },
     { ...entry, text: 'old', agoMs: 3_600_000 },
     { ...entry, text: 'ended', code: 'ENOSPC' },
   ] as const;
@@ -451,7 +453,7 @@ it('shows recent log entries only under a finding about their server, and warns 
   };
   expect(withEvidence(cluster, findingsOf(cluster)).flatMap(({ evidence }) => evidence)).toEqual([
     `${SLAVE} logged "ended" [ENOSPC: the disk is full] 3 times, last 2 s ago`,
-    `${SLAVE} logged "slow" 3 times, last 2 s ago`,
+    `${SLAVE} logged "slow disk" 3 times, last 2 s ago`,
   ]);
   expect(warningsOf(cluster).map(({ what }) => what)).toEqual([`${MASTER} keeps logging errors: "failing" (3×)`]);
 });

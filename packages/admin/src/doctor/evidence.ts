@@ -1,9 +1,24 @@
 import type { ConfigWarning, LogSummary } from '@batonmq/host';
-import type { Finding } from './finding';
+import type { Finding, Quotation } from './finding';
 import type { ServerReport, Snapshot } from './snapshot';
 
 const RECENT_MS = 15 * 60_000;
 const MAX_LINES = 5;
+/** Every failover and every faulty client causes warnings, so one counts only while it goes on. */
+const RECENT_WARNING_MS = 60_000;
+const REPLICATION = /replica|slave|master|controller|epoch|sync|elect|raft|etcd|leader|store|disk|cluster/i;
+/** The warnings that can explain a finding, by its section. An error can explain any. */
+const RELATED_WARNINGS: Readonly<Record<string, RegExp>> = {
+  'a-replica-does-not-rejoin': REPLICATION,
+  'controllers-differ': REPLICATION,
+  'no-failover': REPLICATION,
+  'no-master': REPLICATION,
+  'two-masters': REPLICATION,
+  'work-that-waits': REPLICATION,
+  'failing-sends': new RegExp(`${REPLICATION.source}|send|regist|name server|route`, 'i'),
+  'full-disk': /disk|space|delet|expir|archiv/i,
+  'other-findings': /name server|regist|connect|limit|clock|damage|corrupt|archiv|tier|user|credential/i,
+};
 /** The values of a finding that name the servers which it is about. */
 const SUBJECTS = ['address', 'addresses', 'slave', 'classic', 'controller', 'controllers', 'nameServer', 'proxy'];
 const ABOUT_ALL_CONTROLLERS: readonly Finding['kind'][] = ['no-leader', 'no-quorum'];
@@ -35,10 +50,19 @@ export function withEvidence(cluster: Snapshot, findings: readonly Finding[]): F
   const linesByServer = new Map(cluster.serverReports?.map((report) => [report.address, linesOf(report)]));
   return findings.map((finding) => {
     const servers = new Set([finding, ...finding.symptoms].flatMap((one) => subjectsOf(one, cluster)));
-    const lines = [...servers].flatMap((address) => linesByServer.get(address) ?? []);
+    const lines = [...servers]
+      .flatMap((address) => linesByServer.get(address) ?? [])
+      .filter(({ quotation }) => mayExplain(quotation, finding));
     lines.sort((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind) || a.agoMs - b.agoMs);
-    return { ...finding, evidence: lines.slice(0, MAX_LINES).map(({ text }) => text) };
+    const shown = lines.slice(0, MAX_LINES);
+    return { ...finding, evidence: shown.map(({ text }) => text), quotations: shown.map(({ quotation }) => quotation) };
   });
+}
+
+function mayExplain(quotation: Quotation, { section }: Finding): boolean {
+  if ('setting' in quotation || quotation.logged.level === 'error') return true;
+  const { text, agoMs, isRecurring } = quotation.logged;
+  return (isRecurring || agoMs < RECENT_WARNING_MS) && RELATED_WARNINGS[section]?.test(text) === true;
 }
 
 /** Leaves out of the servers' reports what these findings show as evidence, so that no warning repeats it. */
@@ -63,10 +87,20 @@ function subjectsOf({ kind, severity, values }: Finding, { controllers, brokers 
 function linesOf({ address, config, log }: ServerReport) {
   const settings = config
     .filter(({ kind }) => kind !== 'harmless')
-    .map((one) => ({ kind: one.kind, agoMs: 0, text: settingLine(address, one) }));
+    .map((one) => ({
+      kind: one.kind,
+      agoMs: 0,
+      text: settingLine(address, one),
+      quotation: { address, setting: one },
+    }));
   const logged = log
     .filter(({ agoMs }) => agoMs < RECENT_MS)
-    .map((one) => ({ kind: one.level, agoMs: one.agoMs, text: logLine(address, one) }));
+    .map((one) => ({
+      kind: one.level,
+      agoMs: one.agoMs,
+      text: logLine(address, one),
+      quotation: { address, logged: one },
+    }));
   return [...settings, ...logged];
 }
 

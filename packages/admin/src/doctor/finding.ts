@@ -1,9 +1,15 @@
+import type { ConfigWarning, LogSummary } from '@batonmq/host';
 import { FINDING_KINDS } from './finding-kinds';
 import { REMEDY_COMMANDS, commandLine } from './remedy-commands';
 import type { Snapshot } from './snapshot';
 
 type Kinds = typeof FINDING_KINDS;
 type Commands = typeof REMEDY_COMMANDS;
+
+/** What a server has reported, in its own words. */
+export type Quotation =
+  | { readonly address: string; readonly setting: ConfigWarning }
+  | { readonly address: string; readonly logged: LogSummary };
 
 /** A problem found by a check: description, impact and remedy. */
 export interface Finding {
@@ -29,6 +35,8 @@ export interface Finding {
   readonly symptoms: readonly Finding[];
   /** Up to five configuration warnings and recent log entries of the servers concerned. Empty for a warning. */
   readonly evidence: readonly string[];
+  /** The parts of each line of `evidence`, for other languages. */
+  readonly quotations: readonly Quotation[];
   /** The values in the texts. `address` is a broker's, `name` a replica group's, and `group` a consumer group's. */
   readonly values: Readonly<Record<string, string | number>>;
   /** Keys of findings that would only repeat this one, and are not reported. */
@@ -79,6 +87,7 @@ export function finding<Kind extends keyof Kinds>(
     commands,
     symptoms: [],
     evidence: [],
+    quotations: [],
     values,
     explains,
   };

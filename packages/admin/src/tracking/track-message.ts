@@ -6,6 +6,7 @@ import type { BrokerLocation } from '../cluster';
 import { mapLimited } from '../concurrency';
 import { isBuiltInGroup } from '../groups';
 import { isHeldFor } from '../held-messages';
+import { liteParentOf } from '../views/group-lags';
 import { collect, type Sources } from '../views/reachability';
 import { Copies, follows, isSameRecord } from './copies';
 import { GroupTrack, type TrackDeps } from './group-track';
@@ -47,7 +48,7 @@ export async function trackMessage(deps: TrackDeps, topic: string, message: Deli
     const found = await new GroupTrack(deps, copies, stored, group).read().catch(failure);
     if (liteGroups.includes(group) && found.state !== 'dead-lettered') return because('other-offsets');
     // These answers rest on finding no later copy.
-    if (found.state !== 'consumed' && found.reason !== 'no-filter') return found;
+    if (found.state !== 'consumed' && found.state !== 'passed' && found.reason !== 'no-filter') return found;
     if (unreachable.length > 0) return because('unreachable');
     return isIndexed && !copies.isTruncated ? found : because('no-index');
   });
@@ -77,10 +78,8 @@ async function liteGroupsAt(
   message: Delivery,
 ): Promise<string[]> {
   if (!message.properties.has(PROPERTY.liteTopic)) return [];
-  const configs = await admin.groups.configs(address);
-  return configs
-    .filter(({ attributes }) => attributes?.['lite.bind.topic'] === topic)
-    .map(({ groupName }) => groupName);
+  const configs = await admin.rights.groupsAt(address);
+  return configs.filter((config) => liteParentOf(config) === topic).map(({ groupName }) => groupName);
 }
 
 async function isStatic({ rpc }: TrackDeps, { address }: BrokerLocation, topic: string): Promise<boolean> {

@@ -1,8 +1,12 @@
-/** Where a message is, for one consumer group. `cancelled`: it will never enter its topic. */
+/**
+ * Where a message is, for one consumer group. `passed`: only the group's offset shows that it is done with the message.
+ * `cancelled`: it will never enter its topic.
+ */
 export type MessageState =
   | 'not-due'
   | 'waiting'
   | 'consumed'
+  | 'passed'
   | 'filtered'
   | 'retried'
   | 'dead-lettered'
@@ -25,13 +29,19 @@ const REASONS = {
     'Fetched, but not committed. A handler may be working on it or on an earlier message, or retrying in order.',
   ],
   'in-flight': ['waiting', 'Delivered, but not acknowledged. It is retried when its invisible time ends.'],
-  committed: ['consumed', 'The group has committed it, and its current filter accepts it.'],
+  committed: [
+    'passed',
+    'The group has committed a later offset. It got the message if its filter was the same as now.',
+  ],
   acknowledged: ['consumed', 'A member has acknowledged it.'],
   'retry-consumed': ['consumed', 'The group has consumed its last retry.'],
   filter: ['filtered', 'The current filter of the group rejects it.'],
   'retry-scheduled': ['retried', 'An attempt has failed, and the next one is scheduled.'],
   'retry-waiting': ['retried', 'An attempt has failed, and the retry is not consumed yet.'],
-  'dead-letter': ['dead-lettered', 'It was moved to the dead-letter queue of the group.'],
+  'dead-letter': [
+    'dead-lettered',
+    'It was moved to the dead-letter queue of the group. An offset reset may have delivered it again since.',
+  ],
   broadcast: ['unknown', 'The group broadcasts, so each member keeps its own offsets.'],
   'no-filter': ['unknown', 'Consumed or filtered out: the group has passed it, and no online member reports a filter.'],
   'filters-differ': [

@@ -2,7 +2,9 @@ import { DLQ_PREFIX, RETRY_PREFIX, isSystemTopic } from '@batonmq/message';
 import type { GroupConfig, LagSum, TopicConfig } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 import type { BrokerLocation } from '../cluster';
+import { mapLimited } from '../concurrency';
 import { isBuiltInGroup } from '../groups';
+import { liteLagAt, liteParentOf, sumOfKnown } from './group-lags';
 import { collect, type PartialList, type Sources } from './reachability';
 
 /** Who created a topic: an application, or a broker for one of three purposes. */
@@ -26,8 +28,8 @@ export interface GroupEntry {
   readonly name: string;
   readonly isBuiltIn: boolean;
   readonly config: GroupConfig;
-  /** In messages. */
-  readonly lag: number;
+  /** In messages. Undefined if it has no offsets, as if it broadcasts, or if a lite group's is not measured yet. */
+  readonly lag: number | undefined;
   /** The parts of `lag`, with one entry for each topic in which it has offsets. */
   readonly topicLags: readonly (readonly [topic: string, lag: number])[];
   /** The sum of its consumer offsets, and the number of queues in that sum. */
@@ -49,9 +51,9 @@ export const messageTypeOf = ({ attributes }: TopicConfig): string => attributes
 const byName = (a: { name: string }, b: { name: string }): number => (a.name < b.name ? -1 : 1);
 
 /** One request per replica group, however many topics there are. */
-export async function listTopics({ topics }: AdminApis, sources: Sources): Promise<PartialList<TopicEntry>> {
+export async function listTopics({ rights }: AdminApis, sources: Sources): Promise<PartialList<TopicEntry>> {
   const { items, unreachable } = await collect(sources, async (broker) =>
-    (await topics.configs(broker.address)).map((config) => ({ broker, config })),
+    (await rights.topicsAt(broker.address)).map((config) => ({ broker, config })),
   );
   const entries = new Map<string, TopicEntry>();
   for (const { broker, config } of items) {
@@ -66,30 +68,54 @@ export async function listTopics({ topics }: AdminApis, sources: Sources): Promi
   return { items: [...entries.values()].sort(byName), unreachable };
 }
 
-/** The requests per replica group grow only with the pages of its report. */
-export async function listGroups({ groups, brokers }: AdminApis, sources: Sources): Promise<PartialList<GroupEntry>> {
-  const { items, unreachable } = await collect(sources, async ({ address }) => {
-    const [configs, sums] = await Promise.all([groups.configs(address), brokers.lagSums(address)]);
-    const byGroup = new Map(configs.map((config) => [config.groupName, { config, sums: [] as LagSum[] }]));
-    for (const sum of sums) byGroup.get(sum.group)?.sums.push(sum);
-    return [...byGroup.values()];
-  });
-  const entries = new Map<string, GroupEntry>();
-  for (const { config, sums } of items) {
-    const name = config.groupName;
-    const known = entries.get(name);
-    const total = (key: 'lag' | 'committed' | 'queues'): number =>
-      sums.reduce((all, sum) => all + sum[key], known?.[key] ?? 0);
-    const topicLags = new Map(known?.topicLags);
-    for (const { topic, lag } of sums) topicLags.set(topic, (topicLags.get(topic) ?? 0) + lag);
-    entries.set(name, {
-      ...(known ?? { name, isBuiltIn: isBuiltInGroup(name), config }),
-      lag: total('lag'),
-      topicLags: [...topicLags],
-      committed: total('committed'),
-      queues: total('queues'),
-      topics: [...topicLags.keys()].filter((topic) => !topic.startsWith(RETRY_PREFIX)).sort(),
-    });
+/** The requests per replica group grow only with the pages of its report, and with the lite groups. */
+export async function listGroups(admin: AdminApis, sources: Sources): Promise<PartialList<GroupEntry>> {
+  const { items, unreachable } = await collect(sources, ({ address }) => partsAt(admin, address));
+  const byGroup = new Map<string, [GroupPart, ...GroupPart[]]>();
+  for (const part of items) {
+    const name = part.config.groupName;
+    byGroup.set(name, [...(byGroup.get(name) ?? []), part] as [GroupPart, ...GroupPart[]]);
   }
-  return { items: [...entries.values()].sort(byName), unreachable };
+  return { items: Array.from(byGroup.values(), entryOf).sort(byName), unreachable };
+}
+
+/** A consumer group in one replica group. */
+interface GroupPart {
+  readonly config: GroupConfig;
+  readonly sums: LagSum[];
+  /** Only of a lite group, whose offsets are not in `sums`. */
+  liteLag?: number | undefined;
+}
+
+async function partsAt(admin: AdminApis, address: string): Promise<GroupPart[]> {
+  const configs = await admin.rights.groupsAt(address);
+  const parts = new Map<string, GroupPart>(configs.map((config) => [config.groupName, { config, sums: [] }]));
+  for (const sum of await admin.rights.lagSumsAt(address, configs)) parts.get(sum.group)?.sums.push(sum);
+  const liteParts = [...parts.values()].filter(({ config }) => liteParentOf(config) !== undefined);
+  await mapLimited(liteParts, async (part) => {
+    part.liteLag = await liteLagAt(admin, address, part.config.groupName);
+  });
+  return [...parts.values()];
+}
+
+function entryOf(parts: readonly [GroupPart, ...GroupPart[]]): GroupEntry {
+  const [{ config }] = parts;
+  const parent = liteParentOf(config);
+  const sums = parts.flatMap((part) => part.sums);
+  const total = (key: 'committed' | 'queues'): number => sums.reduce((all, sum) => all + sum[key], 0);
+  const lag = sumOfKnown(parent === undefined ? sums.map((sum) => sum.lag) : parts.map(({ liteLag }) => liteLag));
+
+  const topicLags = new Map<string, number>();
+  for (const sum of sums) topicLags.set(sum.topic, (topicLags.get(sum.topic) ?? 0) + sum.lag);
+  if (parent !== undefined && lag !== undefined) topicLags.set(parent, lag);
+  return {
+    name: config.groupName,
+    isBuiltIn: isBuiltInGroup(config.groupName),
+    config,
+    lag,
+    topicLags: [...topicLags],
+    committed: total('committed'),
+    queues: total('queues'),
+    topics: [...topicLags.keys()].filter((topic) => !topic.startsWith(RETRY_PREFIX)).sort(),
+  };
 }

@@ -1,11 +1,15 @@
 import { ClientError } from '@batonmq/cluster-client';
 import type { AdminApis } from '../admin-apis';
+import { Denials } from '../denials';
+import { OwnRights } from '../own-rights';
 import { ClusterViews } from './cluster-views';
 import { MessageSearch } from './message-search';
 import { Reachability } from './reachability';
 
 const NEVER = new Promise<never>(() => {});
 const refused = (): Promise<never> => Promise.reject(Object.assign(new Error('refused'), { code: 'CONNECT_FAILED' }));
+const rejected = (): Promise<never> =>
+  Promise.reject(new ClientError('REQUEST_FAILED', 'unknown', { responseCode: 3 }));
 
 /** `a` has a master and a slave, `b` only a slave, and the master of `c` hangs. */
 function cluster() {
@@ -74,7 +78,8 @@ function cluster() {
     },
   };
   const clock = { wallMs: () => state.nowMs, monotonicMs: () => 0 };
-  const apis = admin as unknown as AdminApis;
+  const rights = new OwnRights(admin as never, { denials: new Denials(clock), json: rejected } as never);
+  const apis = { ...admin, rights } as unknown as AdminApis;
   const reach = new Reachability(apis, { timers, clock } as never);
   return { state, admin, views: new ClusterViews(apis, reach), search: new MessageSearch(apis.messages, reach) };
 }
@@ -120,6 +125,23 @@ describe('with one hung replica group', () => {
     expect(replicas()).toEqual([['a:0', 'up', 0]]);
   });
 
+  it('does not take a broker that no name server lists for a slave, nor its group for an outage', async () => {
+    const { views, admin } = cluster();
+    const before = await views.topology();
+    expect(before.groups.map(({ sends }) => sends.kind)).toEqual(['accepted', 'no-master', 'no-master']);
+    admin.nameServers.clusterInfo = refused;
+    const [a] = (await views.topology(before)).groups;
+    expect(a).toMatchObject({ sends: { kind: 'unknown' }, replicas: [{ role: 'unknown' }, { role: 'unknown' }] });
+  });
+
+  it('knows no age of a lag if one queue does not, and no lag without offsets', async () => {
+    const { views, admin } = cluster();
+    admin.groups.delaysAt.mockResolvedValueOnce(new Map());
+    expect(await views.group('billing')).toMatchObject({ lag: 12, lagMs: undefined });
+    admin.groups.progressAt.mockResolvedValue({ consumeTps: 0, queues: [] });
+    expect(await views.group('billing')).toMatchObject({ lag: undefined, lagMs: undefined });
+  });
+
   it('tracks since when a consumer offset has not moved', async () => {
     const { views, state, admin } = cluster();
     admin.groups.connectionAt.mockResolvedValue({ connectionSet: [], subscriptionTable: {} } as never);
@@ -144,10 +166,9 @@ describe('with one hung replica group', () => {
 
   it('tells proxies that reject the request from those that are down or hang', async () => {
     const { views, admin } = cluster();
-    const rejected = new ClientError('REQUEST_FAILED', 'unsupported', { responseCode: 3 });
     admin.nameServers.clusterInfo = jest
       .fn()
-      .mockRejectedValueOnce(rejected)
+      .mockImplementationOnce(rejected)
       .mockImplementationOnce(refused)
       .mockReturnValueOnce(NEVER);
     expect((await views.proxies(['p:1', 'p:2', 'p:3'])).map(({ state }) => state)).toEqual(['up', 'down', 'hung']);

@@ -61,9 +61,12 @@ export class ClusterViews {
     return readTopic(this.admin, await this.reach.sources(name), name);
   }
 
-  /** The given groups of a topic, largest lag first. Two requests per group and replica group. */
-  async topicGroups(topic: string, names: readonly string[]): Promise<PartialList<TopicGroup>> {
-    return readTopicGroups(this.admin, await this.reach.sources(topic), topic, names);
+  /**
+   * The given groups of a topic, largest lag first. Two requests per group and replica group.
+   * @param isParent whether the topic's type is LITE
+   */
+  async topicGroups(topic: string, names: readonly string[], isParent = false): Promise<PartialList<TopicGroup>> {
+    return readTopicGroups(this.admin, await this.reach.sources(topic), topic, names, isParent);
   }
 
   /** All consumer groups with their lag, sorted by name. */
@@ -81,9 +84,12 @@ export class ClusterViews {
     return { items: names.map((name) => ({ name, online: new Set(clientsOf(name)).size })), unreachable };
   }
 
-  /** @param previous the last result for this group, to tell for how long its offsets have not moved */
-  group(name: string, previous?: GroupDetail): Promise<GroupDetail> {
-    return readGroup(this.admin, this.reach, name, previous);
+  /**
+   * @param previous the last result for this group, to tell for how long its offsets have not moved
+   * @param config its entry in `groups()`, without which the lag of a lite group stays unknown
+   */
+  group(name: string, previous?: GroupDetail, config?: GroupConfig): Promise<GroupDetail> {
+    return readGroup(this.admin, this.reach, name, previous, config);
   }
 
   /** What `admin.doctor` finds in one consumer group. It needs no permission for the rest of the cluster. */

@@ -1,13 +1,15 @@
 import type { MessageQueue } from '@batonmq/client/internals';
 import { responseCodeOf } from '@batonmq/cluster-client';
 import { textOf } from '@batonmq/host';
-import { canonicalFilter, type ClientConnection, type ConsumerConnection } from '@batonmq/protocol';
+import { canonicalFilter, type ClientConnection, type ConsumerConnection, type GroupConfig } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import type { AdminApis } from '../admin-apis';
 import { mapLimited } from '../concurrency';
+import { isDenied } from '../errors';
 import type { QueueProgress } from '../groups';
 import { lagOf } from '../lag';
 import { queueKey, withObservedWaits } from '../queue-waits';
+import { liteLagAt, liteParentOf, sumOfKnown } from './group-lags';
 import { collect, type Reachability } from './reachability';
 
 /** Each takes a request, and a group may read a million LMQs. The age in further topics stays unknown. */
@@ -41,7 +43,12 @@ export interface GroupDetail {
   readonly atMs: number;
   /** That of the first replica group that has offsets of the group. */
   readonly cluster: string;
-  readonly lag: number;
+  /** In messages. Undefined if the group has no offsets or broadcasts, or if a lite group's is not measured yet. */
+  readonly lag: number | undefined;
+  /** Age of the oldest unconsumed message; undefined unless it is known in every queue. */
+  readonly lagMs: number | undefined;
+  /** The parent topic of a lite group, which has no offsets by queue. */
+  readonly liteParent: string | undefined;
   readonly queues: readonly QueueDetail[];
   readonly members: readonly GroupMember[];
   /** As the brokers know them; undefined if the group is offline. */
@@ -60,15 +67,17 @@ export async function readGroup(
   reach: Reachability,
   group: string,
   previous?: GroupDetail,
+  config?: GroupConfig,
 ): Promise<GroupDetail> {
+  const liteParent = liteParentOf(config);
   const { items, unreachable } = await collect(await reach.sources(), async ({ address, cluster }) => {
     const [progress, connection] = await Promise.all([
       admin.groups.progressAt(address, group, undefined, true),
       admin.groups.connectionAt(address, group, true),
     ]);
-    return [
-      { ...progress, address, cluster, connection, queues: await withDelays(admin, address, group, progress.queues) },
-    ];
+    const queues = await withDelays(admin, address, group, progress.queues);
+    const liteLag = liteParent === undefined ? undefined : await liteLagAt(admin, address, group);
+    return [{ address, cluster, connection, queues, liteLag }];
   });
 
   const atMs = reach.host.clock.wallMs();
@@ -78,14 +87,21 @@ export async function readGroup(
     .flatMap((one) => one.queues)
     .map((queue) => ({ ...queue, lag: lagOf([queue]), owner: owners.get(queueKey(queue)) }));
   const queues = previous?.connection ? withObservedWaits(current, previous.queues, atMs - previous.atMs) : current;
+  const connection = mergeConnections(items);
+  // Members that broadcast keep their own offsets, so any at the brokers are those of earlier members.
+  const counted = connection?.messageModel === 'BROADCASTING' || liteParent !== undefined ? [] : queues;
+  const ages = counted.map(({ lagMs }) => lagMs);
 
   return {
     atMs,
     cluster: items.find((one) => one.queues.length > 0)?.cluster ?? '',
-    lag: lagOf(queues),
+    lag: sumOfKnown(liteParent === undefined ? counted.map(({ lag }) => lag) : items.map(({ liteLag }) => liteLag)),
+    lagMs:
+      ages.length === 0 || ages.includes(undefined) ? undefined : (ages as number[]).reduce((a, b) => Math.max(a, b)),
+    liteParent,
     queues,
     members: members.sort((a, b) => (a.clientId < b.clientId ? -1 : 1)),
-    connection: mergeConnections(items),
+    connection,
     unreachable,
   };
 }
@@ -125,7 +141,8 @@ async function withDelays({ groups }: AdminApis, address: string, group: string,
   const delays = new Map(
     await mapLimited([...lagging].slice(0, MAX_TIMED_TOPICS), async (topic) => {
       const ofTopic = await groups.delaysAt(address, group, topic).catch((error: unknown) => {
-        if (responseCodeOf(error) !== ResponseCode.TOPIC_NOT_EXIST) throw error;
+        // A group may consume a topic of another team, on which the user has no rights.
+        if (responseCodeOf(error) !== ResponseCode.TOPIC_NOT_EXIST && !isDenied(error)) throw error;
       });
       return [topic, ofTopic ?? undefined] as const;
     }),

@@ -30,7 +30,7 @@ export function stateAfter(error: unknown): NodeState {
 /** Finds the brokers that respond, so that a read model does not wait for the timeouts of the others. */
 export class Reachability {
   constructor(
-    private readonly admin: Pick<AdminApis, 'brokers' | 'topics'>,
+    private readonly admin: Pick<AdminApis, 'brokers' | 'topics' | 'rights'>,
     readonly host: Pick<Host, 'clock' | 'timers' | 'network'>,
   ) {}
 
@@ -59,7 +59,7 @@ export class Reachability {
       ({ brokerName }, at) => registered[at - 1]?.brokerName !== brokerName && (route?.brokers.has(brokerName) ?? true),
     );
     const states = await Promise.all(
-      candidates.map(({ address }) => this.promptly(this.admin.brokers.haStatus(address)).then(() => 'up', stateAfter)),
+      candidates.map(({ address }) => this.promptly(this.admin.rights.scopeAt(address)).then(() => 'up', stateAfter)),
     );
     return {
       brokers: candidates.filter((_, at) => states[at] === 'up'),

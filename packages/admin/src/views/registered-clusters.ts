@@ -8,15 +8,19 @@ import type { Reachability } from './reachability';
  * @throws ClientError REQUEST_FAILED if none lists a broker, and one denies the request
  */
 export async function registeredClusters(
-  { nameServers }: AdminApis,
+  { nameServers, brokers }: AdminApis,
   reach: Reachability,
 ): Promise<Map<string, Set<string>>> {
   const answers = await Promise.allSettled(
     nameServers.addresses.map((address) => reach.promptly(nameServers.clusterInfo(address))),
   );
-  const locations = answers.flatMap((answer) => (answer.status === 'fulfilled' ? locationsOf(answer.value) : []));
+  const listed = answers.flatMap((answer) => (answer.status === 'fulfilled' ? locationsOf(answer.value) : []));
   const denial = answers.filter((answer) => answer.status === 'rejected').find(({ reason }) => isNotAdmitted(reason));
-  if (locations.length === 0 && denial !== undefined) throw denial.reason;
+  // A user with rights only on some topics and groups finds the brokers in a route.
+  const locations =
+    listed.length === 0 && denial !== undefined
+      ? await brokers.find().catch(() => Promise.reject(denial.reason))
+      : listed;
   const clusters = new Map<string, Set<string>>();
   for (const { cluster, brokerName } of locations) {
     clusters.set(cluster, (clusters.get(cluster) ?? new Set<string>()).add(brokerName));

@@ -7,6 +7,7 @@ import { sumOfDelayed, type DelayedCount } from '../delayed-count';
 import { isDenied } from '../errors';
 import type { QueueStatus } from '../topics';
 import { kindOf, messageTypeOf, type TopicKind } from './catalog';
+import { liteGroupsAt, sumOfKnown } from './group-lags';
 import { collect, type PartialList, type Sources } from './reachability';
 
 /** One topic in the replica groups that responded. */
@@ -16,15 +17,20 @@ export interface TopicDetail {
   readonly messageType: string | undefined;
   readonly configs: readonly (TopicConfig & { readonly brokerName: string })[];
   readonly queues: readonly QueueStatus[];
-  /** Messages per second. */
-  readonly putTps: number;
+  /** Stored messages, and incoming ones per second. Undefined if no replica group responded. */
+  readonly messages: number | undefined;
+  readonly putTps: number | undefined;
   readonly delayed: DelayedCount;
   /** Consumer groups that have read, or subscribe to, the topic. */
   readonly groups: readonly string[];
   readonly unreachable: readonly string[];
 }
 
-export async function readTopic({ topics }: AdminApis, sources: Sources, topic: string): Promise<TopicDetail> {
+const messagesIn = (queues: readonly QueueStatus[]): number =>
+  queues.reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0);
+
+export async function readTopic(admin: AdminApis, sources: Sources, topic: string): Promise<TopicDetail> {
+  const { topics } = admin;
   const { items, unreachable } = await collect(sources, async (broker) => {
     const { address } = broker;
     const [config, status, groups, delayed] = await Promise.all([
@@ -33,7 +39,8 @@ export async function readTopic({ topics }: AdminApis, sources: Sources, topic: 
       topics.groupsAt(address, topic),
       topics.delayedAt(address, topic),
     ]);
-    return [{ broker, config, status, groups, delayed }];
+    const liteGroups = messageTypeOf(config) === 'LITE' ? await liteGroupsAt(admin, address, topic) : [];
+    return [{ broker, config, status, groups: [...groups, ...liteGroups], delayed }];
   });
   const [first] = items;
   return {
@@ -41,7 +48,8 @@ export async function readTopic({ topics }: AdminApis, sources: Sources, topic: 
     messageType: first && messageTypeOf(first.config),
     configs: items.map(({ broker, config }) => ({ ...config, brokerName: broker.brokerName })),
     queues: items.flatMap(({ status }) => status.queues),
-    putTps: items.reduce((sum, { status }) => sum + status.putTps, 0),
+    messages: sumOfKnown(items.map(({ status }) => messagesIn(status.queues))),
+    putTps: sumOfKnown(items.map(({ status }) => status.putTps)),
     delayed: sumOfDelayed(items.map(({ delayed }) => delayed)),
     groups: [...new Set(items.flatMap(({ groups }) => groups))].sort(),
     unreachable,
@@ -77,7 +85,7 @@ export async function readTopicSizes(
   const sizes = new Map<string, TopicSize>();
   for (const { name, queues, putTps } of items.flat()) {
     const known = sizes.get(name);
-    const messages = queues.reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0);
+    const messages = messagesIn(queues);
     sizes.set(name, { name, messages: (known?.messages ?? 0) + messages, putTps: (known?.putTps ?? 0) + putTps });
   }
   return { items: [...sizes.values()], unreachable };

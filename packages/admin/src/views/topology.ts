@@ -1,12 +1,12 @@
 import { textOf } from '@batonmq/host';
 import { controllerMembers } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
-import { summarize, type BrokerSummary } from '../broker-status';
 import { locationsOf, type BrokerLocation } from '../cluster';
 import type { ControllerMetadata, Inventory } from '../controller-admin';
 import { isDenied } from '../errors';
 import { releaseOf, type Release } from '../release';
 import { stateAfter, type NodeState, type Reachability } from './reachability';
+import { withStatus, type Member, type Membership, type ReplicaGroupView } from './replica-group';
 
 /** A name server, proxy or controller. */
 export interface ServerView {
@@ -29,33 +29,6 @@ export interface ControllerView extends ServerView {
   readonly consensusProblem: string | undefined;
 }
 
-/** A broker as a member of its replica group. */
-export interface ReplicaView {
-  /** The controller's id for it; without controllers, its registered id. */
-  readonly brokerId: number;
-  readonly address: string;
-  readonly isMaster: boolean;
-  /** Undefined without controllers. */
-  readonly inSync: boolean | undefined;
-  readonly state: NodeState;
-  /** Commit log bytes behind the master; undefined unless both responded. */
-  readonly lagBytes: number | undefined;
-  /** Round trip of the status request. */
-  readonly responseMs: number | undefined;
-  readonly summary: BrokerSummary | undefined;
-  /** When a name server or controller last listed it, in epoch ms. */
-  readonly listedAtMs: number;
-}
-
-/** A replica group. The epochs are undefined unless the controllers reported it. */
-export interface ReplicaGroupView {
-  readonly cluster: string;
-  readonly brokerName: string;
-  readonly masterEpoch: number | undefined;
-  readonly syncStateSetEpoch: number | undefined;
-  readonly replicas: readonly ReplicaView[];
-}
-
 /** All nodes of a cluster and their state. */
 export interface Topology {
   readonly atMs: number;
@@ -65,10 +38,6 @@ export interface Topology {
   readonly controllerProblem: string | undefined;
   readonly groups: readonly ReplicaGroupView[];
 }
-
-type Member = Pick<ReplicaView, 'brokerId' | 'address' | 'isMaster' | 'inSync' | 'listedAtMs'>;
-/** A replica group before its brokers are asked for their status. */
-type Membership = Omit<ReplicaGroupView, 'replicas'> & { readonly replicas: readonly Member[] };
 
 /** Name servers drop a dead broker at once. Without controllers, only the previous topology knows it. */
 const UNLISTED_KEPT_MS = 3_600_000;
@@ -114,11 +83,12 @@ function membershipsOf(
         ? [
             ...(before?.replicas ?? [])
               .filter(({ listedAtMs }) => nowMs - listedAtMs < UNLISTED_KEPT_MS)
-              .map((one) => ({ ...one, isMaster: false, inSync: undefined })),
+              .map((one) => ({ ...one, role: 'unknown' as const, inSync: undefined })),
             ...locations.map(({ brokerId, address }) => ({
-              brokerId,
+              // With controllers, a replica keeps its id when it becomes master.
+              brokerId: brokerId || (before?.replicas.find((one) => one.address === address)?.brokerId ?? 0),
               address,
-              isMaster: brokerId === 0,
+              role: brokerId === 0 ? ('master' as const) : ('slave' as const),
               inSync: undefined,
               listedAtMs: nowMs,
             })),
@@ -126,7 +96,8 @@ function membershipsOf(
         : [...group.inSync, ...group.notInSync].map((one) => ({
             brokerId: one.brokerId,
             address: one.brokerAddress,
-            isMaster: one.brokerId === group.masterBrokerId,
+            role: one.brokerId === group.masterBrokerId ? 'master' : 'slave',
+            isAlive: one.alive,
             inSync: group.inSync.includes(one),
             listedAtMs: nowMs,
           }));
@@ -137,7 +108,7 @@ function membershipsOf(
       brokerName,
       masterEpoch: group?.masterEpoch,
       syncStateSetEpoch: group?.syncStateSetEpoch,
-      replicas: [...new Map(members.map((one) => [one.address, one])).values()].sort((a, b) => a.brokerId - b.brokerId),
+      replicas: [...new Map(members.map((one) => [one.address, one])).values()],
     };
   });
 }
@@ -177,23 +148,4 @@ async function readControllers({ controllers }: AdminApis, reach: Reachability):
     const release = releaseOf(metadata);
     return { id: member?.id, address, state, release, role: metadata && role, term, consensus, consensusProblem };
   });
-}
-
-async function withStatus({ brokers }: AdminApis, reach: Reachability, group: Membership): Promise<ReplicaGroupView> {
-  const { clock } = reach.host;
-  const replicas = await Promise.all(
-    group.replicas.map(async (member) => {
-      const startMs = clock.monotonicMs();
-      try {
-        const summary = summarize(await reach.promptly(brokers.status(member.address)));
-        return { ...member, state: 'up' as const, summary, responseMs: clock.monotonicMs() - startMs };
-      } catch (error) {
-        return { ...member, state: stateAfter(error), summary: undefined, responseMs: undefined };
-      }
-    }),
-  );
-  const masterEnd = replicas.find(({ isMaster }) => isMaster)?.summary?.logEnd;
-  const lagOf = (end: number | undefined): number | undefined =>
-    masterEnd === undefined || end === undefined ? undefined : Math.max(0, masterEnd - end);
-  return { ...group, replicas: replicas.map((one) => ({ ...one, lagBytes: lagOf(one.summary?.logEnd) })) };
 }

@@ -1,35 +1,9 @@
 import { isDenied, responseCodeOf, type Admin } from '@batonmq/admin';
-import * as v from 'valibot';
-import { ConsoleError } from '../errors';
-import type { Workspace } from '../workspace/workspace';
-import { endpoint, noInput, text } from './endpoint';
-import { allMasters, applyToEach } from './targets';
+import { refusal } from '../refusals';
+import { clusterEndpoint, noInput } from './endpoint';
 
-const SUBJECT_PREFIX = 'User:';
+export const SUBJECT_PREFIX = 'User:';
 const REQUEST_CODE_NOT_SUPPORTED = 3;
-const userType = v.picklist(['Normal', 'Super']);
-/** 0 is unlimited, and -1 the default. */
-const rate = v.pipe(v.number(), v.safeInteger(), v.minValue(-1));
-const actionName = v.picklist(['All', 'Pub', 'Sub', 'Create', 'Update', 'Delete', 'Get', 'List']);
-
-/** RocketMQ brokers do not replicate users, so slaves get each change too. */
-async function onAllBrokers(
-  workspace: Workspace,
-  change: (access: Admin['access'], address: string) => Promise<void>,
-): Promise<void> {
-  const { admin } = workspace;
-  await allMasters(workspace);
-  const brokers = await admin.brokers.find();
-  await applyToEach(brokers, await admin.access.oncePerTable(brokers, ({ address }) => change(admin.access, address)));
-}
-
-/** After the first broker has a new password, status or type, the others would reject the same change. */
-function checkIsNotSigner({ user }: Workspace, username: string): void {
-  if (username !== user) return;
-  throw new ConsoleError('BAD_REQUEST', `${username} signs this request and would lose access halfway through it`, {
-    hint: 'make the change as another Super user',
-  });
-}
 
 /** RocketMQ brokers have no quotas. */
 function ifUnsupported(error: unknown): undefined {
@@ -55,12 +29,12 @@ async function readEnforcement(admin: Admin) {
 }
 
 export const accessQueries = {
-  accessEnforcement: endpoint(noInput, async ({ admin }) => ({ enforcement: await readEnforcement(admin) })),
+  accessEnforcement: clusterEndpoint(noInput, async ({ admin }) => ({ enforcement: await readEnforcement(admin) })),
 
   /** As one broker has them. Undefined if it has no user management. */
-  access: endpoint(noInput, async ({ admin }) => {
+  access: clusterEndpoint(noInput, async ({ admin }) => {
     const [broker] = (await admin.views.sources()).brokers;
-    if (broker === undefined) throw new ConsoleError('CLUSTER_ERROR', 'no broker responds');
+    if (broker === undefined) throw refusal('no-broker-responds', {});
     try {
       const [users, acls] = await Promise.all([admin.access.users(broker.address), admin.access.acls(broker.address)]);
       const accounts = {
@@ -81,63 +55,4 @@ export const accessQueries = {
       return { accounts: undefined };
     }
   }),
-};
-
-export const accessActions = {
-  createUser: endpoint(v.strictObject({ username: text, password: text, userType }), (workspace, user) =>
-    onAllBrokers(workspace, (access, address) => access.createUser(address, user)),
-  ),
-
-  /** Without `password`, it stays. */
-  updateUser: endpoint(
-    v.strictObject({
-      username: text,
-      password: v.optional(text),
-      userType,
-      userStatus: v.picklist(['enable', 'disable']),
-    }),
-    async (workspace, user) => {
-      checkIsNotSigner(workspace, user.username);
-      await onAllBrokers(workspace, (access, address) => access.updateUser(address, user));
-    },
-  ),
-
-  deleteUser: endpoint(v.strictObject({ username: text }), async (workspace, { username }) => {
-    checkIsNotSigner(workspace, username);
-    await onAllBrokers(workspace, (access, address) => access.deleteUser(address, username));
-  }),
-
-  /** Adds the user's rule for a resource, or replaces it. */
-  savePolicy: endpoint(
-    v.strictObject({
-      username: text,
-      resource: text,
-      decision: v.picklist(['Allow', 'Deny']),
-      actions: v.pipe(v.array(actionName), v.nonEmpty('expected at least one action')),
-      sourceIps: v.array(text),
-    }),
-    (workspace, { username, ...entry }) => {
-      const acl = { subject: SUBJECT_PREFIX + username, policies: [{ policyType: 'Custom', entries: [entry] }] };
-      return onAllBrokers(workspace, (access, address) => access.createAcl(address, acl));
-    },
-  ),
-
-  saveQuota: endpoint(
-    v.strictObject({ username: text, sentMessages: rate, sentBytes: rate, readBytes: rate, changes: rate }),
-    async (workspace, quota) => {
-      await applyToEach(await allMasters(workspace), ({ address }) =>
-        workspace.admin.access.updateQuota(address, quota),
-      );
-    },
-  ),
-
-  deleteQuota: endpoint(v.strictObject({ username: text }), async (workspace, { username }) => {
-    await applyToEach(await allMasters(workspace), ({ address }) =>
-      workspace.admin.access.deleteQuota(address, username),
-    );
-  }),
-
-  deletePolicy: endpoint(v.strictObject({ username: text, resource: text }), (workspace, { username, resource }) =>
-    onAllBrokers(workspace, (access, address) => access.deleteAcl(address, SUBJECT_PREFIX + username, resource)),
-  ),
 };

@@ -1,8 +1,8 @@
 import { isSecretKey } from '@batonmq/admin/internals';
 import * as v from 'valibot';
-import { ConsoleError } from '../errors';
+import { refusal } from '../refusals';
 import type { Workspace } from '../workspace/workspace';
-import { endpoint, text } from './endpoint';
+import { clusterEndpoint, text } from './endpoint';
 
 const input = v.strictObject({ address: text });
 
@@ -12,20 +12,20 @@ async function replicaAt({ topology }: Workspace, address: string) {
     const replica = replicas.find((one) => one.address === address);
     if (replica !== undefined) return { group, replica };
   }
-  throw new ConsoleError('NOT_FOUND', `there is no broker at ${address}`);
+  throw refusal('no-broker', { address });
 }
 
 export const brokerQueries = {
   /** From the topology, so it also works while the broker is down. */
-  broker: endpoint(input, (workspace, { address }) => replicaAt(workspace, address)),
+  broker: clusterEndpoint(input, (workspace, { address }) => replicaAt(workspace, address)),
 
   /** The replication connections of a master. */
-  brokerSlaves: endpoint(input, async (workspace, { address }) => {
+  brokerSlaves: clusterEndpoint(input, async (workspace, { address }) => {
     await replicaAt(workspace, address);
     return { slaves: (await workspace.admin.brokers.haStatus(address)).haConnectionInfo };
   }),
 
-  brokerConfig: endpoint(input, async (workspace, { address }) => {
+  brokerConfig: clusterEndpoint(input, async (workspace, { address }) => {
     await replicaAt(workspace, address);
     const settings = [...(await workspace.admin.brokers.config(address))]
       .filter(([key]) => !isSecretKey(key))
@@ -34,7 +34,7 @@ export const brokerQueries = {
   }),
 
   /** The number of connected producers, by group. */
-  brokerProducers: endpoint(input, async (workspace, { address }) => {
+  brokerProducers: clusterEndpoint(input, async (workspace, { address }) => {
     await replicaAt(workspace, address);
     const groups = Object.entries(await workspace.admin.brokers.producers(address));
     return { groups: groups.map(([name, clients]) => ({ name, clients: clients.length })) };

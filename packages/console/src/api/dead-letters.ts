@@ -2,8 +2,9 @@ import type { Admin, DeadLetterSelection } from '@batonmq/admin';
 import { formatMessageLine, hasCondition } from '@batonmq/admin/internals';
 import { DLQ_PREFIX } from '@batonmq/message';
 import * as v from 'valibot';
-import { ConsoleError } from '../errors';
-import { count, endpoint, name, text } from './endpoint';
+import { refusal } from '../refusals';
+import type { Workspace } from '../workspace/workspace';
+import { count, endpoint, name, pasted, text } from './endpoint';
 import { rowOf, type MessageRow } from './message-view';
 import { pageInput, pageNames, pageOf } from './paging';
 
@@ -12,8 +13,8 @@ const MAX_LISTED = 100;
 const MAX_HANDLED = 10_000;
 const selected = {
   group: name,
-  id: v.optional(text),
-  key: v.optional(text),
+  id: v.optional(pasted),
+  key: v.optional(pasted),
   reason: v.optional(text),
   beginMs: v.optional(count),
   endMs: v.optional(count),
@@ -34,7 +35,7 @@ const selectionOf = ({ id, key, reason, beginMs, endMs }: v.InferOutput<typeof o
 async function exclusively(admin: Admin, group: string, work: () => Promise<number>): Promise<number> {
   const key = `${admin.nameServers.addresses.join()} ${group}`;
   if (busyGroups.has(key)) {
-    throw new ConsoleError('CONFLICT', `the dead letters of ${group} are being redriven or discarded`);
+    throw refusal('letters-busy', { name: group });
   }
   busyGroups.add(key);
   return work().finally(() => busyGroups.delete(key));
@@ -44,6 +45,13 @@ async function exclusively(admin: Admin, group: string, work: () => Promise<numb
 async function unavailable({ views }: Admin): Promise<string[]> {
   const { brokers, unreachable } = await views.sources();
   return [...unreachable, ...brokers.filter(({ brokerId }) => brokerId !== 0).map(({ brokerName }) => brokerName)];
+}
+
+/** A mistyped name must not look like a group without dead letters. Its letters can outlive a group. */
+async function checkIsKnown({ admin }: Workspace, group: string): Promise<void> {
+  const isKnown =
+    (await admin.groups.exists(group)) || (await admin.topics.configsOf(DLQ_PREFIX + group, {})).length > 0;
+  if (!isKnown) throw refusal('no-group', { name: group });
 }
 
 export const deadLetterQueries = {
@@ -63,7 +71,8 @@ export const deadLetterQueries = {
   }),
 
   /** The first selected ones, in the order in which they would be redriven, each with the time at which it failed. */
-  deadLetters: endpoint(ofSelected, async ({ admin }, input, signal) => {
+  deadLetters: endpoint(ofSelected, async (workspace, input, signal) => {
+    const { admin } = workspace;
     const { group } = input;
     const selection = selectionOf(input);
     const isSelective = hasCondition(selection);
@@ -75,6 +84,7 @@ export const deadLetterQueries = {
       found++;
       if (isSelective ? signal?.aborted === true : found === MAX_LISTED) break;
     }
+    if (found === 0 && except.length === 0) await checkIsKnown(workspace, group);
     const total = isSelective ? found : await admin.deadLetters.count(group, { except });
     return { items, total, unreachable: except, maxHandled: MAX_HANDLED };
   }),
@@ -95,9 +105,13 @@ export const deadLetterActions = {
 };
 
 /** One line of JSON for each selected dead letter, with its whole body. `mqadmin importMessages` reads them. */
-export const exportDeadLetters = endpoint(ofSelected, async ({ admin }, input) =>
-  linesOf(admin, input.group, selectionOf(input)),
-);
+export const exportDeadLetters = endpoint(ofSelected, async ({ admin }, input) => {
+  const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
+  return {
+    fileName: `dead-letters-${input.group.replace(/[^\w-]/g, '_')}-${time}.ndjson`,
+    lines: linesOf(admin, input.group, selectionOf(input)),
+  };
+});
 
 async function* linesOf({ deadLetters }: Admin, group: string, selection: DeadLetterSelection): AsyncGenerator<string> {
   for await (const letter of deadLetters.read(group, selection)) yield `${formatMessageLine(letter)}\n`;

@@ -1,5 +1,6 @@
 import * as v from 'valibot';
 import { ConsoleError } from '../errors';
+import { refusal } from '../refusals';
 import type { Workspace } from '../workspace/workspace';
 
 /** A query or an action. The UI derives its request and response types from these, so `Output` must be plain JSON. */
@@ -27,8 +28,27 @@ export function parseInput<Schema extends v.GenericSchema>(schema: Schema, input
   throw new ConsoleError('BAD_REQUEST', `${v.getDotPath(issue) ?? 'input'}: ${issue.message}`);
 }
 
+/** For what concerns the whole cluster. A team's request would only add denials to the audit logs. */
+export function clusterEndpoint<Schema extends v.GenericSchema, Output>(
+  schema: Schema,
+  handle: (workspace: Workspace, input: v.InferOutput<Schema>) => Promise<Output>,
+): Endpoint<v.InferInput<Schema>, Output> {
+  return endpoint(schema, (workspace, input) =>
+    workspace.seesCluster ? handle(workspace, input) : Promise.reject(refusal('operators-only', {})),
+  );
+}
+
+/** The fields of an edit that the user has changed. @throws ConsoleError BAD_REQUEST if there is none */
+export function changesOf<T extends object>(fields: T): { [Key in keyof T]?: Exclude<T[Key], undefined> } {
+  const given = Object.entries(fields).filter(([, value]) => value !== undefined);
+  if (given.length === 0) throw refusal('nothing-changed', {});
+  return Object.fromEntries(given) as ReturnType<typeof changesOf<T>>;
+}
+
 export const noInput = v.strictObject({});
 export const text = v.pipe(v.string(), v.nonEmpty(), v.maxLength(1024));
+/** A search term, which may have been copied with the space around it. */
+export const pasted = v.pipe(v.string(), v.trim(), v.nonEmpty(), v.maxLength(1024));
 /** Of a topic or a consumer group. Only brokers create names with `+` (pop retry topics) or `.` (their own name). */
 export const name = v.pipe(v.string(), v.regex(/^[%|\w+.-]{1,255}$/, 'expected letters, digits and _ - % |'));
 export const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));

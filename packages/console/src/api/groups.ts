@@ -1,8 +1,8 @@
-import { isDenied, type BrokerLocation, type GroupConfig } from '@batonmq/admin';
+import type { BrokerLocation, GroupConfig } from '@batonmq/admin';
 import * as v from 'valibot';
-import { ConsoleError } from '../errors';
+import { refusal } from '../refusals';
 import type { Workspace } from '../workspace/workspace';
-import { count, endpoint, name, text } from './endpoint';
+import { changesOf, count, endpoint, name, text } from './endpoint';
 import { pageInput, pageNames, pageOf } from './paging';
 import { allMasters, applyToEach, hasSettings, mastersOfTopic } from './targets';
 
@@ -30,7 +30,7 @@ async function placementsOf(workspace: Workspace, group: string, cluster?: strin
 
 async function mastersWith(workspace: Workspace, group: string): Promise<Placement[]> {
   const masters = (await placementsOf(workspace, group)).filter(({ config }) => config !== undefined);
-  if (masters.length === 0) throw new ConsoleError('NOT_FOUND', `there is no consumer group ${group}`);
+  if (masters.length === 0) throw refusal('no-group', { name: group });
   return masters;
 }
 
@@ -50,15 +50,10 @@ export const groupQueries = {
   groupSizes: endpoint(pageNames, ({ admin }, { names }) => admin.views.groupSizes(names)),
 
   group: endpoint(v.strictObject({ name }), async (workspace, { name }) => {
-    // A user may be allowed to read this group, but not to list all.
-    const listing = workspace.groups
-      .get()
-      .catch((error: unknown) => (isDenied(error) ? undefined : Promise.reject(error)));
-    const [detail, list] = await Promise.all([workspace.group(name), listing]);
-    const config = list?.items.find((one) => one.name === name)?.config;
+    const [detail, config] = await Promise.all([workspace.group(name), workspace.groupConfig(name)]);
     const isUnknown = config === undefined && detail.queues.length === 0 && detail.members.length === 0;
     if (isUnknown && detail.unreachable.length === 0) {
-      throw new ConsoleError('NOT_FOUND', `there is no consumer group ${name}`);
+      throw refusal('no-group', { name });
     }
     const committedTps = workspace.commitRates.rateOf(name);
     const { views } = workspace.admin;
@@ -85,29 +80,30 @@ export const groupActions = {
       const missing = placements.filter((one) => one.config === undefined);
       const isSame = placements.every((one) => one.config === undefined || hasSettings(one.config, config));
       if (missing.length === 0 || !isSame) {
-        throw new ConsoleError('CONFLICT', `the consumer group ${name} exists already`);
+        throw refusal('group-exists', { name });
       }
       await applyToEach(missing, ({ address }) => admin.groups.save(address, { groupName: name, ...config }));
     },
   ),
 
-  /** Its other settings are kept. */
-  updateGroup: endpoint(v.strictObject({ name, ...settings }), async (workspace, { name, ...changes }) => {
-    const { admin } = workspace;
-    await applyToEach(await mastersWith(workspace, name), ({ address, config }) =>
-      // In a request, attributes are a list of changes.
-      admin.groups.save(address, { ...config, groupName: name, attributes: undefined, ...changes }),
-    );
-  }),
+  /** Each replica group keeps the settings that are not given. */
+  updateGroup: endpoint(
+    v.strictObject({ name, ...v.partial(v.object(settings)).entries }),
+    async (workspace, { name, ...fields }) => {
+      const { admin } = workspace;
+      const changes = changesOf(fields);
+      await applyToEach(await mastersWith(workspace, name), ({ address, config }) =>
+        // In a request, attributes are a list of changes.
+        admin.groups.save(address, { ...config, groupName: name, attributes: undefined, ...changes }),
+      );
+    },
+  ),
 
   /** With its offsets and its retry and dead-letter topics. */
   deleteGroup: endpoint(v.strictObject({ name }), async (workspace, { name }) => {
     const { admin } = workspace;
     if (name === 'TOOLS_CONSUMER') {
-      throw new ConsoleError(
-        'BAD_REQUEST',
-        `the offsets of ${name} record which dead letters were redriven or discarded`,
-      );
+      throw refusal('redrive-record', { name });
     }
     const masters = await mastersWith(workspace, name);
     await applyToEach(masters, ({ address }) => admin.groups.delete(address, name, true));

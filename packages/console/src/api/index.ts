@@ -1,5 +1,8 @@
 // The contract between server and UI. The UI imports only types from here.
-import { accessActions, accessQueries } from './access';
+import type { Scope } from '@batonmq/admin/internals';
+import type { SessionEnd } from '../security/sessions';
+import { accessQueries } from './access';
+import { accessActions } from './access-changes';
 import { brokerQueries } from './brokers';
 import { clusterActions, clusterQueries } from './cluster';
 import { deadLetterActions, deadLetterQueries } from './dead-letters';
@@ -10,6 +13,7 @@ import { messageActions, messageQueries } from './messages';
 import { topicActions, topicQueries } from './topics';
 
 export type { Failure } from '../errors';
+export type { RefusalName } from '../refusals';
 
 /** Endpoints that change nothing. */
 export const queries = {
@@ -45,6 +49,13 @@ export interface SessionInfo {
   /** Whether users must log in. */
   readonly login: boolean;
   readonly user?: string | undefined;
+  /** Why the browser's last session has ended, unless it was logged out. */
+  readonly ended?: SessionEnd;
+  /** Empty until a broker was found. This and the next two are absent before a login. */
+  readonly cluster?: string;
+  /** The account that signs the requests, also without login. */
+  readonly signer?: string | undefined;
+  readonly scope?: Scope;
   readonly readOnly: boolean;
   readonly version: string;
 }

@@ -2,17 +2,18 @@ import type { Admin, Delivery } from '@batonmq/admin';
 import type { PartialList } from '@batonmq/admin/internals';
 import { codeOf } from '@batonmq/host';
 import * as v from 'valibot';
-import { ConsoleError } from '../errors';
-import { count, endpoint, name, text } from './endpoint';
+import { refusal } from '../refusals';
+import { count, endpoint, name, pasted, text } from './endpoint';
 import { rowOf, viewOf } from './message-view';
 
+const WRITE = 2;
 const MAX_MESSAGES = 50;
 const MAX_SHOWN_BYTES = 256 * 1024;
 
 const position = { topic: name, brokerName: text, queueId: count, offset: count };
 const searchInput = v.variant('by', [
   v.strictObject({ by: v.literal('newest'), topic: name }),
-  v.strictObject({ by: v.picklist(['id', 'key', 'tag']), topic: name, value: text }),
+  v.strictObject({ by: v.picklist(['id', 'key', 'tag']), topic: name, value: pasted }),
   v.strictObject({ by: v.literal('time'), topic: name, beginMs: count, endMs: count }),
   v.strictObject({ by: v.literal('offset'), ...position }),
 ]);
@@ -41,19 +42,36 @@ async function find(
 }
 
 /** A message that has not entered its topic has no position there. */
-const reference = v.union([v.strictObject(position), v.strictObject({ topic: name, id: text })]);
+const reference = v.union([
+  v.strictObject({ ...position, id: v.optional(text) }),
+  v.strictObject({ topic: name, id: text }),
+]);
 
-async function messageAt({ search }: Pick<Admin, 'search'>, input: v.InferOutput<typeof reference>): Promise<Delivery> {
-  if ('id' in input) {
-    const { items, unreachable } = await search.byId(input.topic, input.id);
-    if (items[0] !== undefined) return items[0];
-    if (unreachable.length > 0) throw new ConsoleError('CLUSTER_ERROR', `no response from ${unreachable.join(', ')}`);
-    throw new ConsoleError('NOT_FOUND', `${input.topic} has no message ${input.id}`);
+type Search = Admin['search'];
+
+async function messageAt({ search }: { search: Search }, input: v.InferOutput<typeof reference>): Promise<Delivery> {
+  if (!('offset' in input)) return withId(search, input.topic, input.id, () => true);
+  const { offset, id, ...queue } = input;
+  try {
+    const [message] = await search.byOffset(queue, offset, 1);
+    if (message?.queueOffset === offset) return message;
+    throw refusal('no-offset', { ...queue, offset });
+  } catch (error) {
+    if (id === undefined) throw error;
+    // The index needs no Sub, and also has the messages of queues that were removed.
+    const isThere = ({ brokerName, queueId, queueOffset }: Delivery): boolean =>
+      brokerName === queue.brokerName && queueId === queue.queueId && queueOffset === offset;
+    return withId(search, queue.topic, id, isThere).catch(() => Promise.reject(error));
   }
-  const { offset, ...queue } = input;
-  const [message] = await search.byOffset(queue, offset, 1);
-  if (message?.queueOffset === offset) return message;
-  throw new ConsoleError('NOT_FOUND', `queue ${queue.queueId} of ${queue.topic} has no message at offset ${offset}`);
+}
+
+async function withId(search: Search, topic: string, id: string, isIt: (one: Delivery) => boolean): Promise<Delivery> {
+  const { items, unreachable } = await search.byId(topic, id);
+  const message = items.find(isIt);
+  if (message !== undefined) return message;
+  throw unreachable.length > 0
+    ? refusal('no-response', { names: unreachable.join(', ') })
+    : refusal('no-message', { topic, id });
 }
 
 export const messageQueries = {
@@ -68,8 +86,8 @@ export const messageQueries = {
       topic: name,
       beginMs: count,
       endMs: count,
-      tag: v.optional(text),
-      key: v.optional(text),
+      tag: v.optional(pasted),
+      key: v.optional(pasted),
       body: v.optional(text),
       max: v.pipe(count, v.minValue(1), v.maxValue(MAX_MESSAGES)),
       cursor: v.optional(v.strictObject({ brokerName: text, queueId: count, offset: v.optional(count) })),
@@ -95,9 +113,12 @@ export const messageQueries = {
   ),
 
   /** Where the message is, for each consumer group. */
-  messageTrack: endpoint(reference, async ({ admin }, input) =>
-    admin.track(input.topic, await messageAt(admin.previews, input)),
-  ),
+  messageTrack: endpoint(reference, async (workspace, input) => {
+    const { admin } = workspace;
+    const track = await admin.track(input.topic, await messageAt(admin.previews, input));
+    const groups = await workspace.ownGroups(track.groups, ({ group }) => group);
+    return { ...track, groups, groupCount: workspace.seesCluster ? track.groupCount : groups.length };
+  }),
 
   /** Oldest first. The trace topic does not exist before the first trace. */
   traces: endpoint(v.strictObject({ messageId: text }), async ({ admin }, { messageId }) => {
@@ -122,7 +143,8 @@ export const messageActions = {
     }),
     async (workspace, { trace, ...message }) => {
       // A send would create a mistyped topic.
-      await workspace.admin.topics.route(message.topic);
+      const { queues } = await workspace.admin.topics.route(message.topic);
+      if (queues.every(({ perm }) => (perm & WRITE) === 0)) throw refusal('not-writable', { name: message.topic });
       const { messageId, brokerName, queueId, queueOffset } = await workspace.send(message, trace);
       return { messageId, brokerName, queueId, queueOffset };
     },

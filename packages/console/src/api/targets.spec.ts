@@ -6,6 +6,7 @@ const mastersWith = (brokers: object[], groups: object[]) => {
   const workspace = {
     admin: { brokers: { find: async () => [master, ...brokers] } },
     topology: { get: async () => ({ groups }) },
+    seesCluster: true,
   };
   return allMasters(workspace as unknown as Workspace, 'main');
 };

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { BrokerLocation } from '@batonmq/admin';
 import { textOf } from '@batonmq/host';
-import { ConsoleError } from '../errors';
+import { refusal } from '../refusals';
 import type { Workspace } from '../workspace/workspace';
 
 /**
@@ -9,16 +9,17 @@ import type { Workspace } from '../workspace/workspace';
  * @param cluster the cluster that the request names; any other than the console's is not found
  * @throws ConsoleError CLUSTER_ERROR if a replica group has none, because it would miss the change
  */
-export async function allMasters({ admin, topology }: Workspace, cluster?: string): Promise<BrokerLocation[]> {
-  const [brokers, { groups }] = await Promise.all([admin.brokers.find({ cluster }), topology.get()]);
+export async function allMasters(workspace: Workspace, cluster?: string): Promise<BrokerLocation[]> {
+  const [brokers, { groups }] = await Promise.all([
+    workspace.admin.brokers.find({ cluster }),
+    workspace.seesCluster ? workspace.topology.get() : { groups: [] },
+  ]);
   // The name servers drop a group whose brokers are all down; the topology still has it.
   const known = groups.filter((one) => one.cluster === (cluster ?? one.cluster));
   const masters = brokers.filter(({ brokerId }) => brokerId === 0);
   const vacant = [...brokers, ...known].find((one) => !masters.some(({ brokerName }) => brokerName === one.brokerName));
   if (vacant === undefined) return masters;
-  throw new ConsoleError('CLUSTER_ERROR', `${vacant.brokerName} has no master and would miss the change`, {
-    hint: 'nothing was changed; mqadmin can change the other groups alone',
-  });
+  throw refusal('no-master', { name: vacant.brokerName });
 }
 
 /**
@@ -44,7 +45,7 @@ export async function applyToEach<T extends { readonly address: string }>(
   for (const broker of brokers) {
     await change(broker).catch((cause: unknown) => {
       if (changed.length === 0) throw cause;
-      throw new ConsoleError('CLUSTER_ERROR', `changed only ${changed.join(', ')}: ${textOf(cause)}`, { cause });
+      throw refusal('partly-changed', { addresses: changed.join(', '), problem: textOf(cause) }, cause);
     });
     changed.push(broker.address);
   }

@@ -1,7 +1,9 @@
-import { textOf } from '@batonmq/host';
+import { queueCountsOf } from '@batonmq/admin/internals';
+import { BatonError, textOf } from '@batonmq/host';
 import * as v from 'valibot';
 import { ConsoleError } from '../errors';
-import { count, endpoint, name, text } from './endpoint';
+import { refusal } from '../refusals';
+import { changesOf, count, endpoint, name, text } from './endpoint';
 import { pageInput, pageNames, pageOf } from './paging';
 import { allMasters, applyToEach, hasSettings, mastersOfTopic } from './targets';
 import { NOTHING, topicLags, withLoads } from './topic-loads';
@@ -11,9 +13,17 @@ const settings = {
   readQueueNums: queueCount,
   writeQueueNums: queueCount,
   perm: v.picklist([0, 2, 4, 6]),
-  allowsUnread: v.optional(v.boolean(), false),
 };
+/** The bits of `perm` that the console shows. The lowest one marks a template for new topics. */
+const READ_WRITE = 6;
+const allowsUnread = v.optional(v.boolean(), false);
 const howToAllow = 'select "Allow unread messages"';
+
+/** Replaces the hint of the shared rule by one that the UI can translate. */
+function explainHiding(error: unknown): never {
+  if (!(error instanceof BatonError) || error.code !== 'HIDES_MESSAGES') throw error;
+  throw refusal('hides-messages', { problem: error.message.replace(` (${error.hint})`, '') }, error);
+}
 
 export const topicQueries = {
   topics: endpoint(
@@ -50,7 +60,8 @@ export const topicActions = {
       name,
       cluster: text,
       ...settings,
-      messageType: v.picklist(['UNSPECIFIED', 'NORMAL', 'FIFO', 'DELAY', 'TRANSACTION']),
+      allowsUnread,
+      messageType: v.picklist(['UNSPECIFIED', 'NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'LITE']),
     }),
     async (workspace, { name, cluster, messageType, allowsUnread, ...config }) => {
       const { admin } = workspace;
@@ -61,11 +72,11 @@ export const topicActions = {
         (one) =>
           hasSettings(one.config, config) && (one.config.attributes?.['message.type'] ?? 'UNSPECIFIED') === messageType,
       );
-      if (missing.length === 0 || !isSame) throw new ConsoleError('CONFLICT', `the topic ${name} exists already`);
+      if (missing.length === 0 || !isSame) throw refusal('topic-exists', { name });
       const attributes = messageType === 'UNSPECIFIED' ? {} : { attributes: `+message.type=${messageType}` };
       const wanted = { topicName: name, ...config, ...attributes };
       const changes = missing.map((master) => ({ master, before: undefined, after: wanted }));
-      await admin.queueResize({ allowsUnread, howToAllow }).check(changes);
+      await admin.queueResize({ allowsUnread, howToAllow }).check(changes).catch(explainHiding);
       const expansion = admin.topicExpansion();
       const steps = (): string => [...expansion.remaining, ...expansion.warnings].join('; ');
       await applyToEach(missing, (master) =>
@@ -77,27 +88,34 @@ export const topicActions = {
     },
   ),
 
-  /** In every replica group that has the topic. Its other settings are kept. */
-  updateTopic: endpoint(v.strictObject({ name, ...settings }), async (workspace, input) => {
-    const { admin } = workspace;
-    const { name, allowsUnread, ...given } = input;
-    const changes = await Promise.all(
-      (await mastersOfTopic(workspace, name)).map(async (master) => {
-        const before = await admin.topics.config(master.address, name);
-        const { attributes: _unchanged, ...config } = before;
-        return { address: master.address, master, before, after: { ...config, ...given } };
-      }),
-    );
-    const resize = admin.queueResize({ allowsUnread, howToAllow });
-    await resize.check(changes);
+  /** In every replica group that has the topic. Each keeps the settings that are not given. */
+  updateTopic: endpoint(
+    v.strictObject({ name, ...v.partial(v.object(settings)).entries, allowsUnread }),
+    async (workspace, input) => {
+      const { admin } = workspace;
+      const { name, allowsUnread, ...fields } = input;
+      const given = changesOf(fields);
+      const changes = await Promise.all(
+        (await mastersOfTopic(workspace, name)).map(async (master) => {
+          const before = await admin.topics.config(master.address, name);
+          const { attributes: _unchanged, ...config } = before;
+          const perm = (before.perm & ~READ_WRITE) | (given.perm ?? before.perm & READ_WRITE);
+          const after = { ...config, ...queueCountsOf(given, before, before.readQueueNums), perm };
+          return { address: master.address, master, before, after };
+        }),
+      );
+      const resize = admin.queueResize({ allowsUnread, howToAllow });
+      await resize.check(changes).catch(explainHiding);
 
-    await applyToEach(changes, async ({ master, after }) => {
-      await admin.topics.save(master.address, after);
-      await resize
-        .verify(master)
-        .finally(() => admin.nameServers.resizeOrder(name, new Map([[master.brokerName, after]])));
-    });
-  }),
+      await applyToEach(changes, async ({ master, after }) => {
+        await admin.topics.save(master.address, after);
+        await resize
+          .verify(master)
+          .catch(explainHiding)
+          .finally(() => admin.nameServers.resizeOrder(name, new Map([[master.brokerName, after]])));
+      });
+    },
+  ),
 
   deleteTopic: endpoint(v.strictObject({ name }), async (workspace, { name }) => {
     const { admin } = workspace;

@@ -5,6 +5,9 @@ import { actions, queries } from '../api';
 import { exportDeadLetters } from '../api/dead-letters';
 import { ConsoleError, failureOf } from '../errors';
 import type { ConsoleOptions } from '../options';
+import { refusal } from '../refusals';
+import { isRejection } from '../security/standing';
+import type { Workspace } from '../workspace/workspace';
 import type { Authenticate } from './session-routes';
 
 /** Input fields that say what an action changed. Passwords and message bodies are never logged. */
@@ -19,27 +22,35 @@ export function apiRoutes(
   { readOnly }: ConsoleOptions,
   log: Logger,
 ): void {
+  /** A denial may mean that the credentials have been revoked. The user then needs the login form, not the denial. */
+  const unlessRevoked =
+    (request: FastifyRequest, { standing }: Workspace) =>
+    async (error: unknown): Promise<never> => {
+      if (isRejection(error)) await standing.check().then(() => authenticate(request));
+      throw error;
+    };
+
   for (const [name, query] of Object.entries(queries)) {
     api.get(`/${name}`, async (request, reply) => {
       const closed = new AbortController();
       reply.raw.once('close', () => closed.abort(new ConsoleError('BAD_REQUEST', 'the request was cancelled')));
       const { value: workspace } = await authenticate(request);
-      return query.run(workspace, inputOf(request), closed.signal);
+      return query.run(workspace, inputOf(request), closed.signal).catch(unlessRevoked(request, workspace));
     });
   }
 
   // For HEAD, Fastify would read the whole queue and discard it, even after the client has left.
   api.get('/exportDeadLetters', { exposeHeadRoute: false }, async (request, reply) => {
     const { value: workspace } = await authenticate(request);
-    const lines = await exportDeadLetters.run(workspace, inputOf(request));
-    reply.type('application/x-ndjson').header('content-disposition', 'attachment; filename="dead-letters.ndjson"');
+    const { fileName, lines } = await exportDeadLetters.run(workspace, inputOf(request));
+    reply.type('application/x-ndjson').header('content-disposition', `attachment; filename="${fileName}"`);
     return reply.send(Readable.from(lines, { objectMode: false }));
   });
 
   // Before the body is read.
   const onRequest = async (request: FastifyRequest): Promise<void> => {
     await authenticate(request);
-    if (readOnly) throw new ConsoleError('READ_ONLY', 'this console is read-only');
+    if (readOnly) throw refusal('read-only', {});
   };
   for (const [name, action] of Object.entries(actions)) {
     api.post(`/${name}`, { onRequest, bodyLimit: MAX_ACTION_BYTES }, async (request) => {
@@ -48,7 +59,7 @@ export function apiRoutes(
       const input = subject.map(([key, value]) => `${key}=${JSON.stringify(value).slice(0, 256)}`).join(' ');
       const fields = { action: name, user, from: request.ip, input };
       try {
-        const result = await action.run(workspace, request.body);
+        const result = await action.run(workspace, request.body).catch(unlessRevoked(request, workspace));
         log.info({ audit: 'changed', ...fields }, 'action succeeded');
         return result ?? {};
       } catch (error) {

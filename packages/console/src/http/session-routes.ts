@@ -6,7 +6,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import * as v from 'valibot';
 import type { SessionInfo } from '../api';
 import { parseInput } from '../api/endpoint';
-import { ConsoleError } from '../errors';
+import { refusal } from '../refusals';
 import type { ClusterAccess, ConsoleOptions } from '../options';
 import { clusterProbe } from '../security/cluster-probe';
 import { Sessions } from '../security/sessions';
@@ -28,12 +28,18 @@ export async function sessionRoutes(api: FastifyInstance, options: ConsoleOption
   const { nameServers, controllers, credentials, tls, login = false, readOnly = false } = options;
   const cluster: ClusterAccess = { nameServers, controllers, cluster: options.cluster, tls };
   const choice = new ClusterChoice(cluster);
-  const info = { login, readOnly, version: version() };
+  const infoOf = (user?: string, workspace?: Workspace): SessionInfo => ({
+    login,
+    readOnly,
+    version: version(),
+    user,
+    ...(workspace && { cluster: choice.name, signer: workspace.user, scope: workspace.standing.scope }),
+  });
 
   if (!login) {
     const shared = new SharedWorkspace(choice, { ...cluster, credentials }, options.proxies);
     api.addHook('onClose', () => shared.stop());
-    api.get('/session', (): SessionInfo => info);
+    api.get('/session', () => infoOf(undefined, shared.current));
     return async () => ({ value: await shared.get() });
   }
 
@@ -46,7 +52,11 @@ export async function sessionRoutes(api: FastifyInstance, options: ConsoleOption
   await api.register(cookie);
   await api.register(rateLimit, { global: false });
 
-  api.get('/session', (request): SessionInfo => ({ ...info, user: sessions.find(request.cookies[COOKIE])?.user }));
+  api.get('/session', ({ cookies: { [COOKIE]: token } }): SessionInfo => {
+    const session = sessions.find(token);
+    if (session !== undefined || token === undefined) return infoOf(session?.user, session?.value);
+    return { ...infoOf(), ended: sessions.endOf(token) };
+  });
   api.post('/login', { config: { rateLimit: LOGIN_RATE } }, async (request, reply): Promise<SessionInfo> => {
     const { username: user, password } = parseInput(loginInput, request.body);
     const credentials = { accessKey: user, secretKey: password };
@@ -57,23 +67,25 @@ export async function sessionRoutes(api: FastifyInstance, options: ConsoleOption
     sessions.close(request.cookies[COOKIE]);
     const token = sessions.open(
       user,
-      () => new Workspace({ ...cluster, cluster: choice.name, credentials }, options.proxies),
+      (revoke) => new Workspace({ ...cluster, cluster: choice.name, credentials }, options.proxies, revoke),
     );
+    const workspace = sessions.find(token)?.value;
+    await workspace?.standing.check();
     log.info({ audit: 'login', user, from: request.ip }, 'logged in');
     // The origin tells the scheme that the browser sees, also behind a proxy.
     const secure = request.protocol === 'https' || request.headers.origin?.startsWith('https:') === true;
     reply.setCookie(COOKIE, token, { path: '/api', httpOnly: true, sameSite: 'strict', secure });
-    return { ...info, user };
+    return infoOf(user, workspace);
   });
   api.post('/logout', (request, reply): SessionInfo => {
     sessions.close(request.cookies[COOKIE]);
     reply.clearCookie(COOKIE, { path: '/api' });
-    return info;
+    return infoOf();
   });
 
   return async (request) => {
     const session = sessions.find(request.cookies[COOKIE]);
-    if (session === undefined) throw new ConsoleError('LOGIN_REQUIRED', 'log in first');
+    if (session === undefined) throw refusal('login-required', {});
     return session;
   };
 }

@@ -1,7 +1,8 @@
-import { Admin, isDenied, responseCodeOf } from '@batonmq/admin';
-import { silentLog, textOf } from '@batonmq/host';
-import { ConsoleError } from '../errors';
+import { Admin } from '@batonmq/admin';
+import { silentLog } from '@batonmq/host';
+import { refusal } from '../refusals';
 import type { ClusterChoice } from '../workspace/cluster-choice';
+import { isRejection } from './standing';
 import type { Credentials, LoginProbe } from './verify-login';
 
 /** Asks brokers, because RocketMQ's name servers check no signatures. */
@@ -14,19 +15,15 @@ export function clusterProbe(choice: ClusterChoice): LoginProbe {
     findBroker: (credentials) =>
       signedBy(credentials, async ({ views }) => {
         const [broker] = (await views.sources()).brokers;
-        if (broker === undefined) throw new ConsoleError('CLUSTER_ERROR', 'no broker responds to check the password');
+        if (broker === undefined) throw refusal('no-broker-responds', {});
         return broker.address;
       }),
     isAccepted: (address, credentials) =>
-      signedBy(credentials, ({ brokers }) =>
-        brokers.status(address).then(
+      signedBy(credentials, ({ rights }) =>
+        rights.scopeAt(address).then(
           () => true,
           (error: unknown) => (isRejection(error) ? false : Promise.reject(error)),
         ),
       ),
   };
 }
-
-/** NO_PERMISSION, or with ACL 1.0 a SYSTEM_ERROR that names the exception. Being busy is not a rejection. */
-const isRejection = (error: unknown): boolean =>
-  isDenied(error) || (responseCodeOf(error) !== undefined && textOf(error).includes('AclException'));

@@ -1,7 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { ConsoleError } from '../errors';
+import { LRUCache } from 'lru-cache';
+import { refusal } from '../refusals';
 
 export const SESSION_LIMITS = { idleMs: 30 * 60_000, lifetimeMs: 12 * 3_600_000, perUser: 8, total: 64 };
+
+export type SessionEnd = 'revoked' | 'expired';
 
 interface Entry<T> {
   readonly user: string;
@@ -13,23 +16,30 @@ interface Entry<T> {
 /** Login sessions by a random token, in memory only. A session's value is stopped when the session ends. */
 export class Sessions<T extends { stop(): Promise<void> }> {
   private readonly entries = new Map<string, Entry<T>>();
+  private readonly revoked = new LRUCache<string, true>({ max: SESSION_LIMITS.total });
 
   constructor(private readonly nowMs: () => number = () => performance.now()) {}
 
   /**
    * Ends the user's oldest session if there are too many, but never that of another user.
+   * @param create gets a function that ends the session because its credentials are no longer valid
    * @returns the token
    * @throws ConsoleError TOO_MANY_REQUESTS
    */
-  open(user: string, create: () => T): string {
+  open(user: string, create: (revoke: () => void) => T): string {
     this.expire();
     const own = [...this.entries].filter(([, entry]) => entry.user === user);
     if (own.length >= SESSION_LIMITS.perUser) this.close(own[0]?.[0]);
     if (this.entries.size >= SESSION_LIMITS.total) {
-      throw new ConsoleError('TOO_MANY_REQUESTS', `the console has ${this.entries.size} sessions: try again later`);
+      throw refusal('too-many-sessions', { count: this.entries.size });
     }
     const token = randomBytes(32).toString('base64url');
-    this.entries.set(token, { user, value: create(), openedMs: this.nowMs(), usedMs: this.nowMs() });
+    this.entries.set(token, {
+      user,
+      value: create(() => this.revoke(token)),
+      openedMs: this.nowMs(),
+      usedMs: this.nowMs(),
+    });
     return token;
   }
 
@@ -46,6 +56,11 @@ export class Sessions<T extends { stop(): Promise<void> }> {
     this.entries.delete(token);
   }
 
+  /** Why a token has no session. `expired` includes a restart of the console. */
+  endOf(token: string): SessionEnd {
+    return this.revoked.has(token) ? 'revoked' : 'expired';
+  }
+
   expire(): void {
     const nowMs = this.nowMs();
     for (const [token, { openedMs, usedMs }] of this.entries) {
@@ -56,5 +71,10 @@ export class Sessions<T extends { stop(): Promise<void> }> {
   async stop(): Promise<void> {
     await Promise.all([...this.entries.values()].map(({ value }) => value.stop()));
     this.entries.clear();
+  }
+
+  private revoke(token: string): void {
+    this.revoked.set(token, true);
+    this.close(token);
   }
 }

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { isDenied } from '@batonmq/admin';
-import { ConsoleError } from '../errors';
+import { refusal } from '../refusals';
 
 export interface Credentials {
   readonly accessKey: string;
@@ -21,17 +21,12 @@ export interface LoginProbe {
  * @throws ConsoleError LOGIN_FAILED
  */
 export async function verifyLogin(probe: LoginProbe, credentials: Credentials): Promise<void> {
-  const rejected = new ConsoleError(
-    'LOGIN_FAILED',
-    'wrong user name or password, or the user may not read the cluster',
-  );
+  const rejected = refusal('wrong-password', {});
   const address = await probe.findBroker(credentials).catch((error: unknown) => {
     throw isDenied(error) ? rejected : error;
   });
   if (!(await probe.isAccepted(address, credentials))) throw rejected;
   if (await probe.isAccepted(address, { ...credentials, secretKey: randomUUID() })) {
-    throw new ConsoleError('LOGIN_FAILED', 'the cluster accepts any password, so no one can log in', {
-      hint: 'set authenticationEnabled=true on the brokers',
-    });
+    throw refusal('any-password', {});
   }
 }

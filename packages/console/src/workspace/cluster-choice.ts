@@ -1,6 +1,6 @@
 import { Admin } from '@batonmq/admin';
 import { silentLog } from '@batonmq/host';
-import { ConsoleError } from '../errors';
+import { refusal } from '../refusals';
 import type { ClusterAccess } from '../options';
 
 /** No broker has this cluster name, so a client that is limited to it reaches only name servers and controllers. */
@@ -41,8 +41,6 @@ export class ClusterChoice {
     for (const name of found) this.seen.add(name);
     const names = [...this.seen].sort();
     if (names.length < 2) return names[0] ?? NO_CLUSTER;
-    throw new ConsoleError('CLUSTER_REQUIRED', `the name servers have several clusters: ${names.join(', ')}`, {
-      hint: 'start mqconsole with --cluster <name>',
-    });
+    throw refusal('several-clusters', { names: names.join(', ') });
   }
 }

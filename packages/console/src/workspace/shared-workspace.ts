@@ -23,6 +23,11 @@ export class SharedWorkspace {
     search();
   }
 
+  /** Without a search for the cluster. */
+  get current(): Workspace {
+    return this.workspace;
+  }
+
   /** @throws as `ClusterChoice.accessAs` does */
   async get(): Promise<Workspace> {
     const access = await this.choice.accessAs(this.access.credentials);

@@ -9,7 +9,7 @@ const reading = (atMs: number, ends: number[], unreachable: string[] = []) =>
   }) as unknown as TopicReading;
 
 it('derives the rate from the end offsets, with gaps where they cannot be compared', () => {
-  const watch = new TopicWatch({} as never, 'orders');
+  const watch = new TopicWatch({} as never, 'orders', async (names) => names);
   watch.add(reading(0, [10, 10]));
   watch.add(reading(5000, [30, 40]));
   watch.add(reading(10_000, [30], ['b']));

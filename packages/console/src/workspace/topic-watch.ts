@@ -13,12 +13,16 @@ export interface TopicSample {
   readonly lag: number | null;
 }
 
-async function readTopic({ views }: Admin, name: string) {
+/** Keeps the consumer groups that the user may see. */
+type GroupFilter = (names: readonly string[]) => Promise<readonly string[]>;
+
+async function readTopic({ views }: Admin, name: string, visible: GroupFilter) {
   const topic = await views.topic(name);
   const atMs = Date.now();
-  const groups = await views.topicGroups(name, topic.groups.slice(0, MAX_GROUPS));
+  const names = await visible(topic.groups);
+  const groups = await views.topicGroups(name, names.slice(0, MAX_GROUPS), topic.messageType === 'LITE');
   const unreachable = [...new Set([...topic.unreachable, ...groups.unreachable])];
-  return { ...topic, atMs, groups: groups.items, groupCount: topic.groups.length, unreachable };
+  return { ...topic, atMs, groups: groups.items, groupCount: names.length, unreachable };
 }
 
 /** A topic with its consumer groups. */
@@ -32,8 +36,8 @@ export class TopicWatch {
   readonly current: Cached<TopicReading>;
   private last: TopicReading | undefined;
 
-  constructor(admin: Admin, name: string) {
-    this.current = new Cached(() => readTopic(admin, name), { freshMs: 500, costFactor: 1 });
+  constructor(admin: Admin, name: string, visible: GroupFilter) {
+    this.current = new Cached(() => readTopic(admin, name, visible), { freshMs: 500, costFactor: 1 });
   }
 
   /** @param reading undefined if the topic could not be read */

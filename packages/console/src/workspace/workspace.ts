@@ -1,21 +1,21 @@
-import { Admin, type DoctorReport, type Topology } from '@batonmq/admin';
+import { Admin, isDenied, type GroupConfig, type Topology } from '@batonmq/admin';
 import type { GroupDetail } from '@batonmq/admin/internals';
 import type { Message, SendReceipt } from '@batonmq/client';
 import { silentLog } from '@batonmq/host';
 import { LRUCache } from 'lru-cache';
 import type { ClusterAccess } from '../options';
+import { Standing } from '../security/standing';
 import { Cached } from './cached';
 import { ClusterProducer } from './cluster-producer';
 import { CommitRates } from './commit-rates';
-import { MAX_SAMPLES, SAMPLE_INTERVAL_MS, sampleOf, type Sample } from './history';
+import { Health } from './health';
+import { History, MAX_SAMPLES, SAMPLE_INTERVAL_MS } from './history';
 import { TopicWatch, type TopicReading, type TopicSample } from './topic-watch';
 
 const LISTS = { freshMs: 2000, costFactor: 10 };
 const MAX_WATCHED_GROUPS = 100;
 const MAX_WATCHED_TOPICS = 10;
 const TOPIC_WATCHED_MS = MAX_SAMPLES * SAMPLE_INTERVAL_MS;
-/** After a longer pause, a quick health check without a grace period comes first. */
-const RECENT_CHECK_MS = 60_000;
 
 /** One user's connections to the cluster and everything read through them. Users share nothing. */
 export class Workspace {
@@ -24,28 +24,26 @@ export class Workspace {
   readonly proxies = new Cached(() => this.admin.views.proxies(this.proxyAddresses), { freshMs: 1000 });
   readonly topics = new Cached(() => this.admin.views.topics(), LISTS);
   readonly groups = new Cached(() => this.admin.views.groups(), LISTS);
-  readonly health = new Cached<DoctorReport & { atMs: number }>(
-    async (previous) => {
-      const isRecent = previous !== undefined && Date.now() - previous.atMs < RECENT_CHECK_MS;
-      const report = await this.admin.doctor({ proxies: this.proxyAddresses, ...(!isRecent && { gracePeriodMs: 0 }) });
-      return { ...report, atMs: Date.now() };
-    },
-    { freshMs: 2000, costFactor: 1 },
-  );
+  readonly health: Health;
+  readonly standing: Standing;
   /** Read only to sort by size or rate, because it takes one request per topic. */
   readonly topicSizes = new Cached(async () => this.admin.views.topicSizes((await this.topics.get()).items), LISTS);
-  readonly history: Sample[] = [];
+  readonly history = new History();
   readonly commitRates = new CommitRates();
   private readonly watched = new LRUCache<string, Cached<GroupDetail>>({ max: MAX_WATCHED_GROUPS });
   /** Least recently viewed first. */
   private readonly watchedTopics = new Map<string, { watch: TopicWatch; viewedMs: number }>();
   private readonly sampler = setInterval(() => void this.sample(), SAMPLE_INTERVAL_MS).unref();
 
+  /** @param onRevoked called when the brokers no longer accept the credentials */
   constructor(
     private readonly cluster: ClusterAccess,
     private readonly proxyAddresses: readonly string[] = [],
+    onRevoked: () => void = () => {},
   ) {
     this.admin = new Admin({ ...cluster, log: silentLog });
+    this.health = new Health(this.admin, this.topology, proxyAddresses);
+    this.standing = new Standing(this.admin, onRevoked);
     void this.sample();
   }
 
@@ -55,16 +53,38 @@ export class Workspace {
     return (typeof credentials === 'function' ? credentials() : credentials)?.accessKey;
   }
 
+  /** False for a team, which has rights only on its own topics and groups. */
+  get seesCluster(): boolean {
+    return this.standing.scope === 'cluster';
+  }
+
+  /** Leaves out the consumer groups of other teams. */
+  async ownGroups<T>(items: readonly T[], nameOf: (item: T) => string): Promise<readonly T[]> {
+    if (this.seesCluster) return items;
+    const own = new Set((await this.groups.get()).items.map(({ name }) => name));
+    return items.filter((item) => own.has(nameOf(item)));
+  }
+
+  /** Undefined if the group is not listed, or the user may not list the groups. */
+  async groupConfig(name: string): Promise<GroupConfig | undefined> {
+    const list = await this.groups
+      .get()
+      .catch((error: unknown) => (isDenied(error) ? undefined : Promise.reject(error)));
+    return list?.items.find((one) => one.name === name)?.config;
+  }
+
   group(name: string): Promise<GroupDetail> {
-    const cached =
-      this.watched.get(name) ?? new Cached<GroupDetail>((last) => this.admin.views.group(name, last), { freshMs: 500 });
+    const read = async (last?: GroupDetail): Promise<GroupDetail> =>
+      this.admin.views.group(name, last, await this.groupConfig(name));
+    const cached = this.watched.get(name) ?? new Cached(read, { freshMs: 500 });
     this.watched.set(name, cached);
     return cached.get();
   }
 
   /** Reads a topic, and samples it for the next hour. */
   async topic(name: string): Promise<TopicReading & { samples: readonly TopicSample[] }> {
-    const watch = this.watchedTopics.get(name)?.watch ?? new TopicWatch(this.admin, name);
+    const watch =
+      this.watchedTopics.get(name)?.watch ?? new TopicWatch(this.admin, name, (names) => this.ownGroups(names, String));
     const reading = await watch.current.get();
     if (watch.samples.length === 0) watch.add(reading);
     this.watchedTopics.delete(name);
@@ -121,13 +141,13 @@ export class Workspace {
   }
 
   private async sample(): Promise<void> {
+    if (this.user !== undefined) await this.standing.check();
     this.sampleTopics();
     const [topology, groups] = await Promise.all([
-      this.topology.get().catch(() => undefined),
+      this.seesCluster ? this.topology.get().catch(() => undefined) : undefined,
       this.groups.get().catch(() => undefined),
     ]);
     this.commitRates.add(performance.now(), groups);
-    this.history.push(sampleOf(Date.now(), topology, groups, this.commitRates.rateOf()));
-    if (this.history.length > MAX_SAMPLES) this.history.shift();
+    this.history.add(Date.now(), topology, groups, this.commitRates.rateOf());
   }
 }

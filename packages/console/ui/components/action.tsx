@@ -1,6 +1,6 @@
 import { useIsMutating, useMutation } from '@tanstack/react-query';
 import { Trash2, type LucideIcon } from 'lucide-react';
-import { createContext, useContext, useState, type ReactNode } from 'react';
+import { createContext, useContext, useEffect, useRef, useState, type MouseEvent, type ReactNode } from 'react';
 import { navigate } from 'wouter/use-browser-location';
 import { refresh, useSession } from '../api';
 import { t } from '../i18n';
@@ -55,11 +55,26 @@ interface ActionFormProps {
   readonly children: ReactNode;
 }
 
-/** Runs a change. The dialog stays open and shows the error if it fails. */
+/** A change may fail so quickly that the second click of a double click would repeat it. */
+function onlyFirstClick(event: MouseEvent): void {
+  if (event.detail > 1) event.preventDefault();
+}
+
+/** Runs a change, once. The dialog stays open and shows the error if it fails. */
 export function ActionForm({ submit, isDangerous, isDisabled, run, next, children }: ActionFormProps) {
   const close = useContext(CloseDialog);
+  const form = useRef<HTMLFormElement>(null);
+  const initial = useRef<FormValues>(undefined);
+  useEffect(() => {
+    initial.current = new FormValues(form.current as HTMLFormElement);
+  }, []);
+  // The second click of a double click arrives before React has disabled the button.
+  const isSubmitted = useRef(false);
   const { mutate, error, isPending } = useMutation({
     mutationFn: run,
+    onError: () => {
+      isSubmitted.current = false;
+    },
     onSuccess: (confirmation) => {
       close();
       toast(confirmation);
@@ -70,9 +85,12 @@ export function ActionForm({ submit, isDangerous, isDisabled, run, next, childre
   });
   return (
     <form
+      ref={form}
       onSubmit={(event) => {
         event.preventDefault();
-        return mutate(new FormValues(event.currentTarget));
+        if (isSubmitted.current) return;
+        isSubmitted.current = true;
+        mutate(new FormValues(event.currentTarget, initial.current));
       }}
     >
       {children}
@@ -81,7 +99,11 @@ export function ActionForm({ submit, isDangerous, isDisabled, run, next, childre
         <button type="button" disabled={isPending} onClick={close}>
           {t('Cancel')}
         </button>
-        <button className={isDangerous ? 'primary danger' : 'primary'} disabled={isDisabled || isPending}>
+        <button
+          className={isDangerous ? 'primary danger' : 'primary'}
+          disabled={isDisabled || isPending}
+          onClick={onlyFirstClick}
+        >
           {submit}
         </button>
       </div>

@@ -1,5 +1,5 @@
 import { useId, type ComponentProps, type ReactNode } from 'react';
-import { useApi } from '../api';
+import { useSession } from '../api';
 import { t } from '../i18n';
 
 interface Labelled {
@@ -37,13 +37,15 @@ export function Select({
   label,
   hint,
   options,
+  mustBeChosen = false,
   ...select
-}: Labelled & ComponentProps<'select'> & { options: Options }) {
+}: Labelled & ComponentProps<'select'> & { options: Options; mustBeChosen?: boolean }) {
   const pairs = options.map((option) => (typeof option === 'string' ? [option, option] : option));
   return (
     <Labelled {...{ label, hint }}>
       {(ids) => (
-        <select {...ids} {...select}>
+        <select required={mustBeChosen} {...ids} {...select}>
+          {mustBeChosen && <option value="">{t('Choose…')}</option>}
           {pairs.map(([value, text]) => (
             <option key={value} value={value}>
               {text}
@@ -66,7 +68,7 @@ export function Check({ label, ...input }: { label: string } & ComponentProps<'i
 
 /** The name of a new topic or consumer group, and its cluster. */
 export function NameAndCluster({ maxLength }: { maxLength: number }) {
-  const groups = useApi('topology', {}).data?.groups ?? [];
+  const cluster = useSession().data?.cluster;
   return (
     <>
       <Field
@@ -77,12 +79,7 @@ export function NameAndCluster({ maxLength }: { maxLength: number }) {
         pattern="[\w\-%\|]+"
         {...{ maxLength }}
       />
-      <Select
-        label={t('Cluster')}
-        name="cluster"
-        required
-        options={[...new Set(groups.map(({ cluster }) => cluster))]}
-      />
+      <Select label={t('Cluster')} name="cluster" required options={cluster ? [cluster] : []} />
     </>
   );
 }
@@ -91,8 +88,21 @@ export function NameAndCluster({ maxLength }: { maxLength: number }) {
 export class FormValues {
   private readonly data: FormData;
 
-  constructor(form: HTMLFormElement) {
+  /** @param initial the fields when the form was opened */
+  constructor(
+    form: HTMLFormElement,
+    private readonly initial: FormValues | undefined = undefined,
+  ) {
     this.data = new FormData(form);
+  }
+
+  /** The part of what `read` returns that the user has changed. The rest may have been changed by others since. */
+  changes<T extends object>(read: (values: FormValues) => T): Partial<T> {
+    const before: Partial<T> = this.initial === undefined ? {} : read(this.initial);
+    const changed = Object.entries(read(this)).filter(
+      ([key, value]) => JSON.stringify(value) !== JSON.stringify(before[key as keyof T]),
+    );
+    return Object.fromEntries(changed) as Partial<T>;
   }
 
   /** `T` is the caller's claim; the server validates it. */

@@ -2,7 +2,9 @@ import type { UseQueryResult } from '@tanstack/react-query';
 import { CircleAlert, CircleCheck, Inbox, Info, TriangleAlert } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { ApiError } from '../api';
-import { t, type Text } from '../i18n';
+import { formatClock } from '../format';
+import { messageOf, t, type Text } from '../i18n';
+import { useIsOld } from '../use-is-old';
 import type { Tone } from './page';
 
 const ICONS = { neutral: Info, accent: Info, good: CircleCheck, warning: TriangleAlert, bad: CircleAlert };
@@ -28,20 +30,35 @@ const ERROR_TITLES: Partial<Record<ApiError['code'], Text>> = {
   LOGIN_FAILED: 'Login failed',
   CLUSTER_REQUIRED: 'Choose a cluster',
   TOO_MANY_REQUESTS: 'Too many attempts',
+  BAD_REQUEST: 'Check the input',
+  CONFLICT: 'Nothing was changed',
+  HIDES_MESSAGES: 'The change would hide messages',
   CLUSTER_ERROR: 'The cluster could not serve the request',
 };
 
-export function ErrorNotice({ error, retry }: { error: Error; retry?: () => void }) {
-  const title = (error instanceof ApiError && ERROR_TITLES[error.code]) || 'The request failed';
+export function ErrorNotice({ error, title: given, retry }: { error: Error; title?: Text; retry?: () => void }) {
+  const title = given ?? ((error instanceof ApiError && ERROR_TITLES[error.code]) || 'The request failed');
   return (
     <div role="alert">
       <Notice tone="bad" title={t(title)}>
-        <p>{error.message}</p>
+        <p>{error instanceof ApiError ? messageOf(error) : error.message}</p>
         {retry && (
           <button type="button" onClick={retry}>
             {t('Try again')}
           </button>
         )}
+      </Notice>
+    </div>
+  );
+}
+
+/** Marks everything after it as old, by the style sheet, if `query` is. */
+export function OldData({ query, cause }: { query: UseQueryResult; cause?: Text }) {
+  if (!useIsOld(query)) return null;
+  return (
+    <div className="old" role="status">
+      <Notice tone="warning" title={t('Old data, from {time}', { time: formatClock(query.dataUpdatedAt) })}>
+        {cause && <p>{t(cause)}</p>}
       </Notice>
     </div>
   );
@@ -68,7 +85,7 @@ export function Empty({ title, hint }: { title: string; hint?: string | undefine
 }
 
 /**
- * Shows the loading, error and partial states of a query. If a refresh fails, the last result stays below the error.
+ * Shows the loading, error and partial states of a query. If a refresh fails, the last result stays, marked as old.
  */
 export function Loaded<T extends object>({
   query,
@@ -83,6 +100,7 @@ export function Loaded<T extends object>({
   return (
     <>
       {error && <ErrorNotice error={error} retry={() => void refetch()} />}
+      {!isGone && <OldData query={query} />}
       {unreachable.length > 0 && (
         <Notice tone="warning" title={t('No response from {names}', { names: unreachable.join(', ') })}>
           <p>{t('Its data is missing here.')}</p>

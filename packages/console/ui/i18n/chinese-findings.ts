@@ -11,6 +11,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '只使用该 NameServer 的客户端拿不到路由，其余客户端失去冗余',
     '启动它：mqnamesrv，listenPort={port}',
   ],
+  'name-servers-down': [
+    '所有 NameServer 均无响应（{nameServerList}）：{problem}',
+    '运行中的客户端会保留路由，但客户端无法启动，也无法跟随主从切换；Broker 很可能仍在服务',
+    '启动 NameServer，或更正它们的地址；不要重启 Broker',
+  ],
   'routes-differ': [
     'NameServer {nameServer} 不知道 {missing}，而另一个 NameServer 知道',
     '客户端从不同的 NameServer 得到不同的路由',
@@ -412,7 +417,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '修复其磁盘或释放空间；如果没有自行恢复，请重启它',
   ],
   'sends-failing': [
-    '发往 {name} 的消息已持续失败 {seconds} 秒（{address} 上 {count} 次，最近一次为 {code}）',
+    '发往 {name} 的消息已持续失败 {seconds} 秒（{address} 上 {count} 次尝试，含重试；最近一次为 {code}）',
     '生产者会改用其他副本组；没有其他副本组时发送失败',
     '查看生产者的错误和 {address} 的日志；mqadmin doctor --probe 可试发一条消息',
   ],

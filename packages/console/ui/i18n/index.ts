@@ -1,7 +1,10 @@
 import type { Finding } from '@batonmq/admin';
+import type { Failure, RefusalName } from '../../src/api/index';
 import { language } from '../preferences';
 import { chinese } from './chinese';
 import { chineseFindings } from './chinese-findings';
+import { chineseQuotation } from './chinese-quotations';
+import { chineseRefusals } from './chinese-refusals';
 
 /** An English text of the UI. One without a Chinese translation does not compile. */
 export type Text = keyof typeof chinese;
@@ -21,4 +24,16 @@ export function textsOf(finding: Finding): string[] {
   const [what, ...rest] = chineseFindings[finding.kind].map((text) => fill(text, finding.values));
   const symptoms = finding.symptoms.map((symptom) => textsOf(symptom)[0]);
   return [[what, ...symptoms].join('；'), ...rest];
+}
+
+/** What the servers that a finding is about have reported. */
+export const evidenceOf = ({ evidence, quotations }: Finding): readonly string[] =>
+  language.value === 'en' ? evidence : quotations.map(chineseQuotation);
+
+/** Translates an error of the console. That of a server or a library is marked as a quotation. */
+export function messageOf({ message, refusal }: Pick<Failure, 'message' | 'refusal'>): string {
+  if (language.value === 'en') return message;
+  return refusal === undefined
+    ? `原文：${message}`
+    : fill(chineseRefusals[refusal.name as RefusalName], refusal.values);
 }

@@ -1,7 +1,7 @@
-import { Route, Switch } from 'wouter';
-import { useSession } from '../api';
+import { Route, Switch, useLocation } from 'wouter';
+import { useSeesCluster, useSession } from '../api';
 import { Page } from '../components/page';
-import { Empty, Loaded } from '../components/states';
+import { Empty, Loaded, Notice } from '../components/states';
 import { t } from '../i18n';
 import { AccessPage } from '../pages/access/access-page';
 import { DeadLetterGroupsPage } from '../pages/dead-letters/groups-page';
@@ -21,27 +21,32 @@ import { language, theme } from '../preferences';
 import { useStore } from '../store';
 import { Layout } from './layout';
 import { Login } from './login';
+import { sectionOf } from './sections';
 
 export function App() {
   // Renders everything again, so that other components need not follow these.
   useStore(language);
   useStore(theme);
+  const query = useSession(true);
+  const session = query.data;
+  if (session === undefined) return <Loaded query={query}>{() => null}</Loaded>;
+  if (session.login && session.user === undefined) return <Login />;
   return (
-    <Loaded query={useSession()}>
-      {(session) =>
-        session.login && session.user === undefined ? (
-          <Login />
-        ) : (
-          <Layout>
-            <Views />
-          </Layout>
-        )
-      }
-    </Loaded>
+    <Layout key={session.user}>
+      <Views />
+    </Layout>
   );
 }
 
 function Views() {
+  const section = sectionOf(useLocation()[0]);
+  if (!useSeesCluster() && section?.needsCluster) {
+    return (
+      <Page title={t(section.label)}>
+        <Notice tone="neutral" title={t('This page needs the permission Get on the cluster.')} />
+      </Page>
+    );
+  }
   return (
     <Switch>
       <Route path="/" component={OverviewPage} />

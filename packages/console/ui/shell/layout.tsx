@@ -1,22 +1,30 @@
+import { useMutation } from '@tanstack/react-query';
 import { LogOut, Menu } from 'lucide-react';
 import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { Link, useLocation } from 'wouter';
-import { ApiError, logOut, useApi, useSession } from '../api';
+import { ApiError, logOut, useApi, useSeesCluster, useSession } from '../api';
 import { Badge } from '../components/page';
-import { ErrorNotice } from '../components/states';
+import { ErrorNotice, OldData } from '../components/states';
 import { Toast } from '../components/toast';
 import { t } from '../i18n';
 import { ErrorBoundary } from './error-boundary';
 import { OutageNotice } from './outage-notice';
 import { Brand, Preferences } from './preferences';
-import { SECTIONS } from './sections';
+import { SECTIONS, sectionOf } from './sections';
 import { Shortcuts } from './shortcuts';
+
+const SILENT = 'The console does not respond';
+const LOGOUT_FAILED = 'You are still logged in';
 
 export function Layout({ children }: { children: ReactNode }) {
   const [path] = useLocation();
-  const session = useSession().data;
-  const { data: topology, error } = useApi('topology', {});
-  const cluster = topology?.groups[0]?.cluster;
+  const sessionQuery = useSession();
+  const session = sessionQuery.data;
+  const cluster = session?.cluster;
+  const seesCluster = useSeesCluster();
+  const sections = SECTIONS.filter((section) => seesCluster || !section.needsCluster);
+  const logout = useMutation({ mutationFn: logOut });
+  const { data: topology, error } = useApi('topology', {}, { enabled: seesCluster });
   const needsCluster = error instanceof ApiError && error.code === 'CLUSTER_REQUIRED';
   const [isMenuOpen, setMenuOpen] = useState(false);
   const main = useRef<HTMLElement>(null);
@@ -48,8 +56,8 @@ export function Layout({ children }: { children: ReactNode }) {
           </button>
         </div>
         <nav>
-          {SECTIONS.map(({ href, label, icon: Icon }) => (
-            <Link key={href} href={href} aria-current={`/${path.split('/')[1]}` === href ? 'page' : undefined}>
+          {sections.map(({ href, label, icon: Icon }) => (
+            <Link key={href} href={href} aria-current={sectionOf(path)?.href === href ? 'page' : undefined}>
               <Icon />
               {t(label)}
             </Link>
@@ -66,7 +74,7 @@ export function Layout({ children }: { children: ReactNode }) {
                 className="ghost"
                 aria-label={t('Log out')}
                 title={t('Log out')}
-                onClick={() => void logOut()}
+                onClick={() => logout.mutate()}
               >
                 <LogOut />
               </button>
@@ -74,13 +82,15 @@ export function Layout({ children }: { children: ReactNode }) {
           )}
           <div className="tools">
             <Preferences />
-            <Shortcuts />
+            <Shortcuts sections={sections} />
             <small>v{session?.version}</small>
           </div>
         </div>
       </header>
       <main id="main" ref={main} tabIndex={-1}>
-        <OutageNotice />
+        {logout.error && <ErrorNotice error={logout.error} title={LOGOUT_FAILED} />}
+        <OldData query={sessionQuery} cause={SILENT} />
+        {seesCluster && topology && <OutageNotice {...topology} />}
         {needsCluster ? <ErrorNotice error={error} /> : <ErrorBoundary key={path}>{children}</ErrorBoundary>}
         <Toast />
       </main>

@@ -1,13 +1,19 @@
 import { useMutation } from '@tanstack/react-query';
-import { logIn } from '../api';
+import { logIn, useSession } from '../api';
 import { Field, FormValues } from '../components/fields';
 import { Page } from '../components/page';
-import { ErrorNotice } from '../components/states';
+import { ErrorNotice, Notice } from '../components/states';
 import { t } from '../i18n';
 import { Brand, Preferences } from './preferences';
 
+const ENDS = {
+  revoked: 'Your password was changed, or your user was disabled or deleted.',
+  expired: 'It has expired, or the console was restarted.',
+} as const;
+
 /** Shown at any URL, which opens after the login. */
 export function Login() {
+  const ended = useSession().data?.ended;
   const { mutate, error, isPending } = useMutation({
     mutationFn: (values: FormValues) => logIn(values.text('username'), values.text('password')),
     gcTime: 0,
@@ -22,6 +28,11 @@ export function Login() {
         }}
       >
         <Page title={t('Log in')} subtitle={t('Use your account of the cluster. Its permissions apply here.')}>
+          {ended && (
+            <Notice tone="warning" title={t('Your session has ended')}>
+              <p>{t(ENDS[ended])}</p>
+            </Notice>
+          )}
           <Field label={t('User name')} name="username" autoComplete="username" required autoFocus />
           <Field label={t('Password')} name="password" type="password" autoComplete="current-password" required />
           {error && <ErrorNotice error={error} />}

@@ -10,7 +10,7 @@ const isForPage = ({ target, ctrlKey, metaKey, altKey }: KeyboardEvent): boolean
   !(ctrlKey || metaKey || altKey) && !(target as Element).closest('input, textarea, select, dialog');
 
 /** Handles the keyboard shortcuts, and lists them in a dialog. */
-export function Shortcuts() {
+export function Shortcuts({ sections }: { sections: typeof SECTIONS }) {
   const [isOpen, setOpen] = useState(false);
   useEffect(() => {
     let previous = '';
@@ -29,7 +29,7 @@ export function Shortcuts() {
   }, []);
 
   const title = t('Keyboard shortcuts');
-  const keys = [...SECTIONS.map(({ label, key }) => [t(label), 'g', key]), [t('Search'), '/'], [title, '?']];
+  const keys = [...sections.map(({ label, key }) => [t(label), 'g', key]), [t('Search'), '/'], [title, '?']];
   return (
     <>
       <button type="button" className="ghost" aria-label={title} title={title} onClick={() => setOpen(true)}>

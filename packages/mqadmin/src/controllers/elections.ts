@@ -1,5 +1,5 @@
 import type { History } from '@batonmq/admin';
-import type { Election } from '@batonmq/admin/internals';
+import { incidentsOf, type Election } from '@batonmq/admin/internals';
 import { requiredText, text, integerOr } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { table, timeText } from '../output/view';
@@ -37,13 +37,18 @@ export const electionHistory = subcommand({
   },
   async run({ admin }, { brokerName, cluster, count }) {
     const history = await admin.controllers.history(brokerName, cluster, count);
+    const unobserved = new Set(
+      incidentsOf(history.elections).flatMap(({ steps, isStartKnown }) => (isStartKnown ? [] : steps)),
+    );
+    const durationOf = (one: Election): string | undefined =>
+      one.durationMs === undefined ? undefined : `${unobserved.has(one) ? '>=' : ''}${one.durationMs}ms`;
     const elections = table(history.elections, {
       '#Time': ({ timeMs }) => timeText(timeMs),
       '#Broker Name': (one) => one.brokerName,
       '#MasterEpoch': ({ masterEpoch }) => masterEpoch,
       '#Master': (one) => `${idOf(one.formerMasterBrokerId)} -> ${idOf(one.masterBrokerId)}`,
       '#Cause': ({ cause }) => cause,
-      '#Without Master': ({ durationMs, isOngoing }) => (isOngoing ? 'ongoing' : durationMs && `${durationMs}ms`),
+      '#Without Master': (one) => (one.isOngoing ? 'ongoing' : durationOf(one)),
       '#Loss': lossText,
       '#Truncated': ({ truncations }) =>
         truncations.map(({ brokerId, bytes }) => `${brokerId}: ${bytes} B`).join(', ') || undefined,

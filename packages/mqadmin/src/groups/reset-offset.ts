@@ -40,7 +40,10 @@ function planText(group: string, topic: string, to: ResetTarget, plan: MovePlan<
   const isOne = first !== undefined && plan.queueCount === 1;
   const queues = isOne ? `queue ${first.queueId} at ${first.brokerName}` : counted(plan.queueCount, 'queue');
   const more = plan.refetched > 0 ? `, and may repeat up to ${plan.refetched} that consumers have already fetched` : '';
-  const effect = `replays ${counted(plan.replayed, 'message')} and skips ${plan.skipped}${more}`;
+  // The group's filter may reject any of them.
+  const upTo = (count: number): string => (count > 0 ? 'up to ' : '');
+  const replays = upTo(plan.replayed) + counted(plan.replayed, 'message');
+  const effect = `replays ${replays} and skips ${upTo(plan.skipped)}${plan.skipped}${more}`;
   return `reset the offsets of the group ${group} in ${topic} (${queues}) to ${targetText(to)}, which ${effect}`;
 }
 

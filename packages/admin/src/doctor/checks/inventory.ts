@@ -1,5 +1,6 @@
 import { finding, type Check, type Finding } from '../finding';
 import type { Snapshot } from '../snapshot';
+import { hasNoNameServer } from './name-servers';
 
 export const clusterOf = ({ clusters, brokers }: Snapshot, name: string): string =>
   clusters?.get(name) ?? brokers.find(({ brokerName }) => brokerName === name)?.cluster ?? '<cluster>';
@@ -7,7 +8,7 @@ export const clusterOf = ({ clusters, brokers }: Snapshot, name: string): string
 /** Compares the replica groups that should exist with the registered brokers. */
 export const registeredGroups: Check = (snapshot) => {
   if (snapshot.brokerNames.length > 0) return snapshot.brokerNames.flatMap((name) => checkGroup(snapshot, name) ?? []);
-  if (snapshot.nameServers.some(({ denial }) => denial !== undefined)) return [];
+  if (hasNoNameServer(snapshot) || snapshot.nameServers.some(({ denial }) => denial !== undefined)) return [];
   return [finding('no-brokers', 'brokers', { nameServerList: snapshot.nameServerList })];
 };
 
@@ -38,7 +39,7 @@ function checkGroup(snapshot: Snapshot, name: string): Finding | undefined {
   if (replicaGroups !== undefined && registered.some(({ config }) => config?.get('enableControllerMode') === 'true')) {
     return finding('group-unknown', key, { controllerList, name });
   }
-  if (registered.some(({ brokerId }) => brokerId === 0)) return undefined;
+  if (hasNoNameServer(snapshot) || registered.some(({ brokerId }) => brokerId === 0)) return undefined;
   return finding('master-unregistered', `registration of ${name}`, { name });
 }
 

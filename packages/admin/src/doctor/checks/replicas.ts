@@ -3,6 +3,7 @@ import { finding, type Check, type Finding } from '../finding';
 import { byLog } from '../log-position';
 import type { BrokerSnapshot, Snapshot } from '../snapshot';
 import { clusterOf } from './inventory';
+import { hasNoNameServer } from './name-servers';
 
 /** Lag above this cannot be explained by data in flight. */
 const BEHIND_BYTES = 64 * 1024 * 1024;
@@ -23,7 +24,7 @@ export const masters: Check = (snapshot) =>
       return [missingMaster(snapshot, name, group)];
     }
     const routed = members.find(({ brokerId }) => brokerId === 0)?.address;
-    if (routed === group.masterAddress) return [];
+    if (routed === group.masterAddress || hasNoNameServer(snapshot)) return [];
     return [
       finding(routed === undefined ? 'no-route' : 'wrong-route', `route of ${name}`, {
         address: group.masterAddress,

@@ -2,7 +2,7 @@ import { finding, type Check, type Finding } from '../finding';
 import type { BrokerSnapshot } from '../snapshot';
 
 /** Longer than the failures of a failover, which clients retry. */
-const FAILING_MS = 5000;
+export const FAILING_MS = 5000;
 /** Several times as long as a client waits for a response. */
 const WAIT_MS = 10_000;
 /** A new master, or many messages that are due in the same second, can delay timers by some seconds. */

@@ -7,6 +7,13 @@ export const BROKER_KINDS = {
     why: 'clients that use only this name server get no routes; the others lose redundancy',
     remedy: 'start it: mqnamesrv, listenPort={port}',
   },
+  'name-servers-down': {
+    severity: 'critical',
+    section: 'other-findings',
+    what: 'no name server responds ({nameServerList}): {problem}',
+    why: 'running clients keep their routes, but none can start or follow a failover; the brokers may well be serving',
+    remedy: 'start the name servers, or correct their addresses; do not restart a broker',
+  },
   'routes-differ': {
     severity: 'major',
     section: 'failing-sends',

@@ -17,7 +17,7 @@ const MAX_TOPICS_SHOWN = 10;
  * @returns the rate sampler, which the caller starts and stops
  */
 export function routeRuntimeInfo(
-  { requests, loadWaits, runtimeInfo, host, store, traffic, role }: BrokerCore,
+  { requests, loadWaits, runtimeInfo, host, store, traffic, role, replication }: BrokerCore,
   paths: StorePaths,
 ): { start(): void; stop(): void } {
   const bootMs = host.clock.wallMs();
@@ -39,6 +39,7 @@ export function routeRuntimeInfo(
     batonmqRelease: RELEASE,
     batonmqFormatVersion: String(FORMAT_VERSION),
     batonmqStoreFormat: String(store.format.written),
+    batonmqReplicaId: String(replication?.state().brokerControllerId ?? -1),
     brokerActive: String(role.current === 'master'),
     startAcceptSendRequestTimeStamp: '0',
     bootTimestamp: String(bootMs),

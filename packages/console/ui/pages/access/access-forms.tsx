@@ -7,20 +7,28 @@ export type Accounts = NonNullable<OutputOf<'access'>['accounts']>;
 
 const ACTIONS = ['Pub', 'Sub', 'Get', 'List', 'Create', 'Update', 'Delete', 'All'] as const;
 
+const settingsOf = (values: FormValues) => ({
+  password: values.optional('password'),
+  userType: values.text<'Normal' | 'Super'>('userType'),
+  userStatus: values.flag('enabled') ? ('enable' as const) : ('disable' as const),
+});
+
+const ruleOf = (values: FormValues) => ({
+  decision: values.text<'Allow' | 'Deny'>('decision'),
+  actions: values.all<(typeof ACTIONS)[number]>('actions'),
+  sourceIps: values.split('sourceIps', /[\s,]+/),
+});
+
 /** Edits `user`, or creates one. */
 export function UserForm({ user }: { user?: Accounts['users'][number] }) {
   const run = async (values: FormValues): Promise<string> => {
-    const fields = { username: values.text('username'), userType: values.text<'Normal' | 'Super'>('userType') };
+    const username = values.text('username');
     if (user === undefined) {
-      await act('createUser', { ...fields, password: values.text('password') });
+      await act('createUser', { username, password: values.text('password'), userType: settingsOf(values).userType });
     } else {
-      await act('updateUser', {
-        ...fields,
-        password: values.optional('password'),
-        userStatus: values.flag('enabled') ? 'enable' : 'disable',
-      });
+      await act('updateUser', { username, ...values.changes(settingsOf) });
     }
-    return t(user ? 'Saved {name}' : 'Created {name}', { name: fields.username });
+    return t(user ? 'Saved {name}' : 'Created {name}', { name: username });
   };
   return (
     <ActionForm submit={t(user ? 'Save' : 'Create')} run={run}>
@@ -61,19 +69,15 @@ export function PolicyForm({
 }) {
   const run = async (values: FormValues): Promise<string> => {
     const resource = values.text('resource');
-    await act('savePolicy', {
-      username: values.text('username'),
-      resource,
-      decision: values.text<'Allow' | 'Deny'>('decision'),
-      actions: values.all<(typeof ACTIONS)[number]>('actions'),
-      sourceIps: values.split('sourceIps', /[\s,]+/),
-    });
+    const username = values.text('username');
+    if (policy === undefined) await act('savePolicy', { username, resource, ...ruleOf(values) });
+    else await act('updatePolicy', { username, resource, ...values.changes(ruleOf) });
     return t('Saved {name}', { name: resource });
   };
   return (
     <ActionForm submit={t('Save')} run={run}>
       <div className="fields">
-        <Select label={t('User')} name="username" required options={usernames} />
+        <Select label={t('User')} name="username" mustBeChosen={usernames.length > 1} options={usernames} />
         <Select
           label={t('Decision')}
           name="decision"

@@ -1,5 +1,5 @@
 import { Pencil, Plus } from 'lucide-react';
-import { act, useApi } from '../../api';
+import { act, useApi, useSession } from '../../api';
 import { Action, DeleteAction } from '../../components/action';
 import { SearchBox } from '../../components/list';
 import { Badge, Card, Page } from '../../components/page';
@@ -11,12 +11,12 @@ import { useUrlState } from '../../links';
 import { PolicyForm, UserForm, type Accounts } from './access-forms';
 import { useActionColumn } from '../../components/action-column';
 import { Enforcement } from './enforcement';
-import { Quotas } from './quotas';
+import { DEFAULT_USER, Quotas } from './quotas';
 
 export function AccessPage() {
   const [{ search = '' }, setState] = useUrlState();
   const matches = ({ username }: { username: string }): boolean =>
-    username.toLowerCase().includes(search.toLowerCase());
+    username.toLowerCase().includes(search.trim().toLowerCase());
   return (
     <Page
       title={t('Access control')}
@@ -32,8 +32,13 @@ export function AccessPage() {
           ) : (
             <>
               <Users users={accounts.users.filter(matches)} />
-              <Policies users={accounts.users} policies={accounts.policies.filter(matches)} />
-              {accounts.quotas && <Quotas users={accounts.users} quotas={accounts.quotas.filter(matches)} />}
+              <Policies users={accounts.users.filter(matches)} policies={accounts.policies.filter(matches)} />
+              {accounts.quotas && (
+                <Quotas
+                  users={[{ username: DEFAULT_USER }, ...accounts.users].filter(matches)}
+                  quotas={accounts.quotas.filter(matches)}
+                />
+              )}
             </>
           )
         }
@@ -43,19 +48,24 @@ export function AccessPage() {
 }
 
 function Users({ users }: Pick<Accounts, 'users'>) {
-  const actions = useActionColumn<Accounts['users'][number]>((user) => (
-    <>
-      <Action label={t('Edit {name}', { name: user.username })} icon={Pencil} look="icon">
-        <UserForm user={user} />
-      </Action>
-      <DeleteAction
-        look="icon"
-        name={user.username}
-        consequence={t('The user and its policies are deleted. Clients that use it are rejected.')}
-        run={() => act('deleteUser', { username: user.username })}
-      />
-    </>
-  ));
+  const signer = useSession().data?.signer;
+  const actions = useActionColumn<Accounts['users'][number]>((user) =>
+    user.username === signer ? (
+      <small className="muted">{t('You: use mqadmin updateUser')}</small>
+    ) : (
+      <>
+        <Action label={t('Edit {name}', { name: user.username })} icon={Pencil} look="icon">
+          <UserForm user={user} />
+        </Action>
+        <DeleteAction
+          look="icon"
+          name={user.username}
+          consequence={t('The user is deleted with its policies and its quota. Clients that use it are rejected.')}
+          run={() => act('deleteUser', { username: user.username })}
+        />
+      </>
+    ),
+  );
   const create = (
     <Action label={t('Create user')} icon={Plus}>
       <UserForm />
@@ -65,6 +75,7 @@ function Users({ users }: Pick<Accounts, 'users'>) {
     <Card title={t('Users')} actions={create}>
       <Table
         label={t('Users')}
+        isStacked
         rows={users}
         rowKey={({ username }) => username}
         empty={<Empty title={t('No users')} />}
@@ -118,6 +129,7 @@ function Policies({ users, policies }: Pick<Accounts, 'users' | 'policies'>) {
     <Card title={t('Policies')} actions={create}>
       <Table
         label={t('Policies')}
+        isStacked
         rows={policies}
         rowKey={({ username, policyType, resource }) => `${username} ${policyType} ${resource}`}
         empty={<Empty title={t('No policies')} hint={t('Without a policy, a Normal user may do nothing.')} />}

@@ -11,7 +11,7 @@ import { useActionColumn } from '../../components/action-column';
 
 type Quota = NonNullable<Accounts['quotas']>[number];
 
-const DEFAULT_USER = '*';
+export const DEFAULT_USER = '*';
 const rates = () =>
   [
     ['sentMessages', t('Messages sent per second')],
@@ -21,7 +21,7 @@ const rates = () =>
   ] as const;
 const nameOf = (username: string): string => (username === DEFAULT_USER ? t('Every user') : username);
 
-export function Quotas({ users, quotas }: { users: Accounts['users']; quotas: readonly Quota[] }) {
+export function Quotas({ users, quotas }: { users: readonly { username: string }[]; quotas: readonly Quota[] }) {
   const actions = useActionColumn<Quota>((quota) => (
     <>
       <Action label={t('Edit the quota of {name}', { name: nameOf(quota.username) })} icon={Pencil} look="icon">
@@ -35,15 +35,16 @@ export function Quotas({ users, quotas }: { users: Accounts['users']; quotas: re
       />
     </>
   ));
-  const create = (
+  const create = users.length > 0 && (
     <Action label={t('Add quota')} icon={Plus}>
-      <QuotaForm usernames={[DEFAULT_USER, ...users.map(({ username }) => username)]} />
+      <QuotaForm usernames={users.map(({ username }) => username)} />
     </Action>
   );
   return (
     <Card title={t('Quotas')} actions={create}>
       <Table
         label={t('Quotas')}
+        isStacked
         rows={quotas}
         rowKey={({ username }) => username}
         empty={<Empty title={t('No quotas')} />}
@@ -60,27 +61,28 @@ export function Quotas({ users, quotas }: { users: Accounts['users']; quotas: re
   );
 }
 
+/** -1 restores the default. */
+const ratesOf = (values: FormValues) =>
+  Object.fromEntries(rates().map(([rate]) => [rate, Number(values.optional(rate) ?? -1)]));
+
 /** Edits `quota`, or creates one. */
 function QuotaForm({ usernames, quota }: { usernames: readonly string[]; quota?: Quota }) {
   const run = async (values: FormValues): Promise<string> => {
     const username = values.text('username');
-    const rate = (name: string): number => Number(values.optional(name) ?? -1);
-    await act('saveQuota', {
-      username,
-      sentMessages: rate('sentMessages'),
-      sentBytes: rate('sentBytes'),
-      readBytes: rate('readBytes'),
-      changes: rate('changes'),
-    });
+    await act('saveQuota', { username, ...values.changes(ratesOf) });
     return t('Saved {name}', { name: nameOf(username) });
   };
   return (
     <ActionForm submit={t('Save')} run={run}>
       <Select
         label={t('User')}
-        hint={t('Rates apply at each broker. Leave one empty for the default, or enter 0 for no limit.')}
+        hint={t(
+          quota
+            ? 'Rates apply at each broker. Leave one empty for the default, or enter 0 for no limit.'
+            : 'Rates apply at each broker. An empty one stays as it is, and 0 means no limit.',
+        )}
         name="username"
-        required
+        mustBeChosen={usernames.length > 1}
         options={usernames.map((name) => [name, nameOf(name)] as const)}
       />
       {rates().map(([rate, label]) => (

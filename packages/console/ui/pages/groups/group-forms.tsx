@@ -57,7 +57,7 @@ export function CreateGroupForm() {
 
 export function EditGroupForm({ name, config }: { name: string; config: GroupConfig }) {
   const run = (values: FormValues): Promise<string> =>
-    act('updateGroup', { name, ...settingsOf(values) }).then(() => t('Saved {name}', { name }));
+    act('updateGroup', { name, ...values.changes(settingsOf) }).then(() => t('Saved {name}', { name }));
   return (
     <ActionForm submit={t('Save')} run={run}>
       <SettingFields {...config} />

@@ -37,10 +37,7 @@ export function GroupPage({ name }: { name: string }) {
               kind="stats"
               values={[
                 [t('Lag'), formatNumber(group.lag)],
-                [
-                  t('Lag in time'),
-                  formatDuration(group.queues.reduce((most, { lagMs = 0 }) => Math.max(most, lagMs), 0)),
-                ],
+                [t('Lag in time'), formatDuration(group.lagMs)],
                 [t('Committed per second'), formatRate(group.committedTps)],
                 [t('Members'), formatNumber(group.members.length)],
               ]}
@@ -89,7 +86,14 @@ function Actions({ name, group: { config, queues } }: { name: string; group: Gro
   );
 }
 
-function Queues({ queues, queueCount }: Group) {
+function whyNoOffsets({ liteParent, connection, unreachable }: Group): string | undefined {
+  if (liteParent !== undefined) return t('The group reads the lite topics of {topic}.', { topic: liteParent });
+  if (connection?.messageModel === 'BROADCASTING') return t('The members broadcast, and keep their own offsets.');
+  return unreachable.length > 0 ? undefined : t('The group has committed nothing yet, or it broadcasts.');
+}
+
+function Queues(group: Group) {
+  const { queues, queueCount } = group;
   const shown = { from: 1, to: formatNumber(queues.length), total: formatNumber(queueCount) };
   return (
     <Card title={t('Queues')} note={queueCount > queues.length && t('{from}–{to} of {total}', shown)}>
@@ -97,7 +101,7 @@ function Queues({ queues, queueCount }: Group) {
         label={t('Queues')}
         rows={queues}
         rowKey={({ topic, brokerName, queueId }) => `${topic}/${brokerName}/${queueId}`}
-        empty={<Empty title={t('No offsets')} hint={t('The group has not consumed anything yet.')} />}
+        empty={<Empty title={t('No offsets')} hint={whyNoOffsets(group)} />}
         columns={[
           {
             header: t('Topic'),

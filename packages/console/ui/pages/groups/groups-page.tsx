@@ -76,7 +76,7 @@ export function GroupsPage() {
   );
 }
 
-function State({ config, lag, online }: GroupEntry & { online: number | undefined }) {
+function State({ config, lag = 0, online }: GroupEntry & { online: number | undefined }) {
   if (config.consumeEnable === false) return <Badge tone="bad">{t('Disabled')}</Badge>;
   if (online === undefined) return '–';
   return online > 0 ? (

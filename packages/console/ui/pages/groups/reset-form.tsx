@@ -11,19 +11,20 @@ import { t } from '../../i18n';
 /** Previews the new offset of each queue; the reset can be confirmed only while that preview is shown. */
 export function ResetForm({ group, topics }: { group: string; topics: readonly string[] }) {
   const [topic, setTopic] = useState(topics[0] ?? '');
-  const [target, setTarget] = useState('time');
+  const [target, setTarget] = useState('');
   const [time, setTime] = useState(() => localTime(Date.now() - 3_600_000));
   const to = target === 'end' ? ('end' as const) : target === 'start' ? 0 : Date.parse(time);
-  const isValid = to === 'end' || to >= 0;
+  const isValid = target !== '' && (to === 'end' || to >= 0);
   const preview = useApi('resetPreview', { group, topic, to }, { enabled: isValid });
   const run = (): Promise<string> =>
     act('resetOffsets', { group, topic, to }).then(() => t('The offsets of {name} were reset', { name: group }));
   return (
-    <ActionForm submit={t('Reset offsets')} isDangerous isDisabled={!preview.isSuccess} run={run}>
+    <ActionForm submit={t('Reset offsets')} isDangerous isDisabled={!isValid || !preview.isSuccess} run={run}>
       <div className="fields">
         <Select label={t('Topic')} value={topic} onChange={(event) => setTopic(event.target.value)} options={topics} />
         <Select
           label={t('Reset to')}
+          mustBeChosen
           value={target}
           onChange={(event) => setTarget(event.target.value)}
           options={[
@@ -49,11 +50,16 @@ export function ResetForm({ group, topics }: { group: string; topics: readonly s
 }
 
 function Preview({ queues }: { queues: readonly QueueReset[] }) {
-  const moved = (kind: 'replayed' | 'skipped'): string => formatNumber(queues.reduce((sum, one) => sum + one[kind], 0));
+  // The group's filter may reject any of them.
+  const upTo = (countOf: (queue: QueueReset) => number): string => {
+    const count = queues.reduce((sum, queue) => sum + countOf(queue), 0);
+    return count === 0 ? formatNumber(0) : t('up to {count}', { count: formatNumber(count) });
+  };
   return (
     <>
       <Table
         label={t('Preview')}
+        isStacked
         rows={queues}
         rowKey={({ brokerName, queueId }) => `${brokerName}/${queueId}`}
         empty={<Empty title={t('No offsets')} />}
@@ -75,8 +81,8 @@ function Preview({ queues }: { queues: readonly QueueReset[] }) {
       <Notice
         tone="warning"
         title={t('Messages delivered again: {again}. Messages skipped: {skipped}.', {
-          again: moved('replayed'),
-          skipped: moved('skipped'),
+          again: upTo(({ replayed, refetched }) => replayed + refetched),
+          skipped: upTo(({ skipped }) => skipped),
         })}
       />
     </>

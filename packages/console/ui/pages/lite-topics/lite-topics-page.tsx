@@ -27,9 +27,7 @@ export function LiteTopicsPage() {
               label={t('Parent topics')}
               rows={items}
               rowKey={(row) => row.name}
-              empty={
-                <Empty title={t('No parent topics')} hint={t('Create a topic with the attribute message.type=LITE.')} />
-              }
+              empty={<Empty title={t('No parent topics')} hint={t('Create a topic of the message type LITE.')} />}
               columns={[
                 {
                   header: t('Topic'),

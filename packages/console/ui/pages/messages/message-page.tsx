@@ -14,13 +14,14 @@ type Message = OutputOf<'message'>;
 
 export function MessagePage() {
   const [{ topic = '', broker = '', queue, offset, id }] = useUrlState();
-  const reference = id ? { topic, id } : { topic, brokerName: broker, queueId: Number(queue), offset: Number(offset) };
+  const position = { topic, brokerName: broker, queueId: Number(queue), offset: Number(offset), id };
+  const reference = id && offset === undefined ? { topic, id } : position;
   const query = useApi('message', reference, { everyMs: false });
   return (
     <Page
       title={t('Message')}
       parent={{ label: topic || t('Messages'), href: links.messages({ topic }) }}
-      subtitle={!id && `${broker} / ${queue} @ ${offset}`}
+      subtitle={offset !== undefined && `${broker} / ${queue} @ ${offset}`}
     >
       <Loaded query={query}>
         {(message) => (

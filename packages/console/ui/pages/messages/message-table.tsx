@@ -37,7 +37,7 @@ export function MessageTable({
             row.isHeld ? (
               <Link href={links.messageById(row.topic, row.messageId)}>{t('Not in the topic')}</Link>
             ) : (
-              <Link href={links.message(row, row.queueOffset)}>{positionOf(row)}</Link>
+              <Link href={links.message(row, row.queueOffset, row.messageId)}>{positionOf(row)}</Link>
             ),
         },
         { header: t('Stored'), sort: 'storeTimestamp', cell: ({ storeTimestamp }) => formatTime(storeTimestamp) },

@@ -15,6 +15,7 @@ const STATES: Record<MessageState, readonly [Text, Tone]> = {
   'not-due': ['Not yet due', 'accent'],
   waiting: ['Waiting', 'accent'],
   consumed: ['Consumed', 'good'],
+  passed: ['Offset passed', 'neutral'],
   filtered: ['Filtered out', 'neutral'],
   retried: ['Retried', 'warning'],
   'dead-lettered': ['Dead-lettered', 'bad'],

@@ -11,10 +11,14 @@ import { ScanResults } from './scan-results';
 import { MODES, SearchForm, type Mode } from './search-form';
 import { SendAction } from './send-action';
 
+/** Not this machine's time, which may be behind a broker's. */
+const NO_END = Number.MAX_SAFE_INTEGER;
+
 export function MessagesPage() {
   const [state] = useUrlState();
   const { topic, value = '', from, to, broker = '', queue, offset } = state;
   const by = oneOf(Object.keys(MODES) as [Mode, ...Mode[]], state['by']);
+  const period = { beginMs: Number(from ?? 0), endMs: Number(to ?? NO_END) };
   const [repeats, setRepeats] = useState(0);
   const results = () => {
     if (!topic) {
@@ -32,11 +36,11 @@ export function MessagesPage() {
     if (by === 'tail') return <LiveTail key={topic} topic={topic} />;
     if (by === 'scan') {
       const { tag, key, body } = state;
-      const filter = { topic, beginMs: Number(from ?? 0), endMs: Number(to ?? Date.now()), tag, key, body };
+      const filter = { topic, ...period, tag, key, body };
       return <ScanResults key={`${repeats} ${links.messages(state)}`} filter={filter} />;
     }
     if (by === 'newest') return <Results input={{ by, topic }} />;
-    if (by === 'time') return <Results input={{ by, topic, beginMs: Number(from), endMs: Number(to) }} />;
+    if (by === 'time') return <Results input={{ by, topic, ...period }} />;
     if (by === 'offset') {
       return <Results input={{ by, topic, brokerName: broker, queueId: Number(queue), offset: Number(offset) }} />;
     }
@@ -52,9 +56,9 @@ export function MessagesPage() {
 
 /** The scan that pages through what a limited search has left out. */
 function scanOf(input: InputOf<'messages'>): string {
-  const [from, to] = input.by === 'time' ? [input.beginMs, input.endMs] : [0, Date.now()];
+  const [from, to] = input.by === 'time' ? [input.beginMs, input.endMs] : [0, NO_END];
   const condition = input.by === 'tag' || input.by === 'key' ? { [input.by]: input.value } : {};
-  return links.messages({ topic: input.topic, by: 'scan', from, to, ...condition });
+  return links.messages({ topic: input.topic, by: 'scan', from, to: to === NO_END ? undefined : to, ...condition });
 }
 
 function Results({ input }: { input: InputOf<'messages'> }) {

@@ -22,8 +22,13 @@ type State = Readonly<Record<string, string | undefined>>;
 
 /** Writes the search to the URL, with times in epoch ms so that a link means the same in every time zone. */
 function submit(form: HTMLFormElement, onRepeat: () => void): void {
-  const { from, to, ...fields } = Object.fromEntries(new FormData(form)) as Record<string, string>;
-  const url = links.messages({ ...fields, from: from && Date.parse(from), to: to && Date.parse(to) + 999 });
+  const { topic = '', from, to, ...fields } = Object.fromEntries(new FormData(form)) as Record<string, string>;
+  const url = links.messages({
+    topic: topic.trim(),
+    ...fields,
+    from: from && Date.parse(from),
+    to: to && Date.parse(to) + 999,
+  });
   if (url === location.pathname + location.search) {
     refresh();
     onRepeat();
@@ -83,23 +88,18 @@ export function SearchForm({ state, by: shown, onRepeat }: { state: State; by: M
 }
 
 function Criteria({ by, state, brokerNames = [] }: { by: Mode; state: State; brokerNames?: readonly string[] }) {
-  const time = (key: string, agoMs: number) => {
+  const time = (key: string, fallback: string) => {
     const given = new Date(Number(state[key])).getTime();
-    return {
-      name: key,
-      type: 'datetime-local',
-      step: 1,
-      required: true,
-      defaultValue: localTime(Number.isNaN(given) ? Date.now() - agoMs : Math.max(given, 1)),
-    };
+    const defaultValue = Number.isNaN(given) ? fallback : localTime(Math.max(given, 1));
+    return { name: key, type: 'datetime-local', step: 1, defaultValue };
   };
   const whole = (key: string) => ({ name: key, type: 'number', min: 0, required: true, defaultValue: state[key] ?? 0 });
   if (by === 'newest' || by === 'tail') return null;
   if (by === 'time' || by === 'scan') {
     return (
       <>
-        <Field label={t('From')} {...time('from', 3_600_000)} />
-        <Field label={t('Until')} {...time('to', 0)} />
+        <Field label={t('From')} required {...time('from', localTime(Date.now() - 3_600_000))} />
+        <Field label={t('Until')} title={t('Empty means now')} {...time('to', '')} />
         {by === 'scan' && (
           <>
             <Field label={t('Tag')} name="tag" defaultValue={state['tag']} />

@@ -7,9 +7,10 @@ import { WithCommands } from '../../components/commands';
 import { HelpLink } from '../../components/help-link';
 import { Badge, Card } from '../../components/page';
 import { Loaded, Notice } from '../../components/states';
-import { formatNumber, formatTime } from '../../format';
-import { t, textsOf, type Text } from '../../i18n';
+import { formatClock, formatNumber } from '../../format';
+import { evidenceOf, t, textsOf, type Text } from '../../i18n';
 import { links } from '../../links';
+import { useIsOld } from '../../use-is-old';
 
 type Report = NonNullable<OutputOf<'health'>['report']>;
 type Shown = Report['findings'][number];
@@ -25,6 +26,7 @@ const WARNING = { tone: 'neutral', label: 'Warning', Icon: Info } as const;
 export function Findings() {
   const health = useApi('health', {}, { everyMs: 2000 });
   const report = health.data?.report;
+  const isOld = useIsOld(health);
   const note = report && (
     <>
       {report.problemCount > 0 && report.findings[0] && (
@@ -35,7 +37,7 @@ export function Findings() {
       {report.total > report.problemCount && (
         <Badge>{t('Warnings: {count}', { count: formatNumber(report.total - report.problemCount) })}</Badge>
       )}
-      {t('checked at {time}', { time: formatTime(report.atMs).slice(11) })}
+      {t('checked at {time}', { time: formatClock(report.atMs) })}
     </>
   );
   return (
@@ -45,7 +47,7 @@ export function Findings() {
           report === undefined ? (
             <Notice tone="neutral" title={t('Checking the cluster…')} />
           ) : (
-            <Result report={report} />
+            <Result report={report} isCurrent={!isOld && !report.isOutdated} />
           )
         }
       </Loaded>
@@ -78,10 +80,12 @@ export function RelatedFindings({
   );
 }
 
-function Result({ report: { findings, total, problemCount, checked, notChecked } }: { report: Report }) {
+function Result({ report, isCurrent }: { report: Report; isCurrent: boolean }) {
+  const { findings, total, problemCount, checked, notChecked } = report;
   return (
     <>
-      {problemCount === 0 && (
+      {!isCurrent && <Notice tone="neutral" title={t('Checking the cluster…')} />}
+      {isCurrent && problemCount === 0 && (
         <Notice
           tone={total === 0 ? 'good' : 'neutral'}
           title={t(total === 0 ? 'No problems found' : 'Only warnings found')}
@@ -156,7 +160,7 @@ function Item({ finding }: { finding: Shown }) {
             <>
               <dt>{t('Evidence')}</dt>
               <dd>
-                {finding.evidence.map((line) => (
+                {evidenceOf(finding).map((line) => (
                   <div key={line}>{line}</div>
                 ))}
               </dd>

@@ -1,4 +1,5 @@
-import { useApi, type OutputOf } from '../../api';
+import type { UseQueryResult } from '@tanstack/react-query';
+import { useApi, useSeesCluster, type OutputOf } from '../../api';
 import { Chart } from '../../components/chart';
 import { Card, Page, Values } from '../../components/page';
 import { Loaded } from '../../components/states';
@@ -10,10 +11,11 @@ import { RecentFailovers } from './recent-failovers';
 
 export function OverviewPage() {
   const history = useApi('history', {});
+  const seesCluster = useSeesCluster();
   return (
     <Page title={t('Overview')}>
-      <Findings />
-      <RecentFailovers />
+      {seesCluster && <Findings />}
+      {seesCluster && <RecentFailovers />}
       <Totals />
       <Loaded query={history}>{({ samples }) => <Charts samples={samples} />}</Loaded>
       <LargestLag />
@@ -21,21 +23,31 @@ export function OverviewPage() {
   );
 }
 
+/** A number without a notice beside it must not be an old one. */
+const currentOf = <T,>({ data, isError }: UseQueryResult<T>): T | undefined => (isError ? undefined : data);
+
+const totalOf = (list: { total: number; unreachable: readonly string[] } | undefined): string =>
+  (list?.unreachable.length ? '≥ ' : '') + formatNumber(list?.total);
+
 function Totals() {
-  const topology = useApi('topology', {}).data;
-  const topics = useApi('topics', {}, { everyMs: 10_000 }).data;
-  const groups = useApi('groups', {}, { everyMs: 10_000 }).data;
+  const seesCluster = useSeesCluster();
+  const topology = currentOf(useApi('topology', {}, { enabled: seesCluster }));
+  const topics = currentOf(useApi('topics', {}, { everyMs: 10_000 }));
+  const groups = currentOf(useApi('groups', {}, { everyMs: 10_000 }));
   const up = (nodes?: readonly { state: string }[]): string =>
     nodes?.length ? `${nodes.filter(({ state }) => state === 'up').length} / ${nodes.length}` : formatNumber(undefined);
+  const servers: [string, string][] = [
+    [t('Brokers up'), up(topology?.groups.flatMap(({ replicas }) => replicas))],
+    [t('Controllers up'), up(topology?.controllers)],
+    [t('Name servers up'), up(topology?.nameServers)],
+  ];
   return (
     <Values
       kind="stats"
       values={[
-        [t('Brokers up'), up(topology?.groups.flatMap(({ replicas }) => replicas))],
-        [t('Controllers up'), up(topology?.controllers)],
-        [t('Name servers up'), up(topology?.nameServers)],
-        [t('Topics'), formatNumber(topics?.total)],
-        [t('Consumer groups'), formatNumber(groups?.total)],
+        ...(seesCluster ? servers : []),
+        [t('Topics'), totalOf(topics)],
+        [t('Consumer groups'), totalOf(groups)],
       ]}
     />
   );
@@ -44,6 +56,7 @@ function Totals() {
 type Sample = OutputOf<'history'>['samples'][number];
 
 function Charts({ samples }: { samples: readonly Sample[] }) {
+  const seesCluster = useSeesCluster();
   const timesMs = samples.map(({ atMs }) => atMs);
   const line = (label: string, field: keyof Sample) => ({ label, values: samples.map((sample) => sample[field]) });
   return (
@@ -52,16 +65,21 @@ function Charts({ samples }: { samples: readonly Sample[] }) {
         <Chart
           timesMs={timesMs}
           format={formatRate}
-          series={[line(t('Produced'), 'incomingTps'), line(t('Committed by consumers'), 'committedTps')]}
+          series={[
+            ...(seesCluster ? [line(t('Produced'), 'incomingTps')] : []),
+            line(t('Committed by consumers'), 'committedTps'),
+          ]}
         />
       </Card>
-      <Card title={t('Latency')} note={t('slowest master, in ms')}>
-        <Chart
-          timesMs={timesMs}
-          format={formatDuration}
-          series={[line(t('Send p99, 1 min'), 'sendP99Ms'), line(t('Round trip'), 'responseMs')]}
-        />
-      </Card>
+      {seesCluster && (
+        <Card title={t('Latency')} note={t('slowest master, in ms')}>
+          <Chart
+            timesMs={timesMs}
+            format={formatDuration}
+            series={[line(t('Send p99, 1 min'), 'sendP99Ms'), line(t('Round trip'), 'responseMs')]}
+          />
+        </Card>
+      )}
       <Card title={t('Consumer lag')} note={t('messages, all groups')}>
         <Chart timesMs={timesMs} format={formatNumber} series={[line(t('Lag'), 'lag')]} />
       </Card>

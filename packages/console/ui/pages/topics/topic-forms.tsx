@@ -6,7 +6,7 @@ import { t } from '../../i18n';
 
 type Settings = Pick<TopicConfig, 'readQueueNums' | 'writeQueueNums' | 'perm'>;
 
-const MESSAGE_TYPES = ['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'UNSPECIFIED'] as const;
+const MESSAGE_TYPES = ['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'LITE', 'UNSPECIFIED'] as const;
 const PERMISSIONS = ['No access', 'Write only', 'Read only', 'Read and write'] as const;
 /** The lowest bit marks a template for new topics. */
 export const permissionOf = (perm: number): string => t(PERMISSIONS[(perm & 6) >> 1] ?? 'No access');
@@ -64,14 +64,15 @@ export function CreateTopicForm() {
 
 export function EditTopicForm({ name, config }: { name: string; config: Settings }) {
   const run = (values: FormValues): Promise<string> =>
-    act('updateTopic', { name, ...settingsOf(values) }).then(() => t('Saved {name}', { name }));
+    act('updateTopic', { name, ...values.changes(settingsOf) }).then(() => t('Saved {name}', { name }));
   return (
     <ActionForm submit={t('Save')} run={run}>
-      <p>
-        {t(
-          'Another number of queues moves order keys to other queues. Messages beyond the read queues are not delivered.',
-        )}
-      </p>
+      <p>{t('Another number of queues moves order keys to other queues. To remove queues without hiding messages:')}</p>
+      <ol>
+        <li>{t('Lower only the write queues.')}</li>
+        <li>{t('Wait until the consumer groups have caught up.')}</li>
+        <li>{t('Lower the read queues.')}</li>
+      </ol>
       <SettingFields {...config} />
     </ActionForm>
   );

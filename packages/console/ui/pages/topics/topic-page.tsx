@@ -15,7 +15,8 @@ import { EditTopicForm, permissionOf } from './topic-forms';
 
 type Topic = OutputOf<'topic'>;
 
-const messagesIn = ({ queues }: Topic): number => queues.reduce((sum, one) => sum + one.maxOffset - one.minOffset, 0);
+const delayedText = ({ delayed, configs }: Topic): string =>
+  configs.length === 0 ? formatNumber(undefined) : (delayed.isComplete ? '' : '≥ ') + formatNumber(delayed.count);
 
 export function TopicPage({ name }: { name: string }) {
   const query = useApi('topic', { name });
@@ -32,10 +33,10 @@ export function TopicPage({ name }: { name: string }) {
             <Values
               kind="stats"
               values={[
-                [t('Messages'), formatNumber(messagesIn(topic))],
-                [t('Delayed messages'), (topic.delayed.isComplete ? '' : '≥ ') + formatNumber(topic.delayed.count)],
+                [t('Messages'), formatNumber(topic.messages)],
+                [t('Delayed messages'), delayedText(topic)],
                 [t('Produced per second, last minute'), formatRate(topic.putTps)],
-                [t('Queues'), formatNumber(topic.queues.length)],
+                [t('Queues'), formatNumber(topic.configs[0] && topic.queues.length)],
                 [t('Message type'), topic.messageType ?? '–'],
               ]}
             />
@@ -67,8 +68,8 @@ function Actions({ name, topic }: { name: string; topic: Topic }) {
           <DeleteAction
             name={name}
             consequence={t(
-              'The topic and its messages ({count}) are deleted from all brokers. This cannot be undone.',
-              { count: formatNumber(messagesIn(topic)) },
+              'The topic is deleted from all brokers with its messages ({count}), its delayed messages ({delayed}), and any that remain in removed queues. This cannot be undone.',
+              { count: formatNumber(topic.messages), delayed: delayedText(topic) },
             )}
             run={() => act('deleteTopic', { name })}
             next="/topics"

@@ -11,6 +11,7 @@ import { t } from '../../i18n';
 import { links, useUrlState } from '../../links';
 import { RelatedFindings } from '../overview/findings';
 import { releaseText } from './release-text';
+import { RoleBadge } from './role-badge';
 import { StateBadge } from './state-badge';
 import { SyncStateChanges } from './sync-state-changes';
 import { Timeline, WithHistory } from './timeline';
@@ -70,12 +71,12 @@ function Past({ brokerName, address }: { brokerName: string; address: string }) 
   );
 }
 
-function Standing({ group, replica: { brokerId, state, isMaster, inSync } }: Broker) {
+function Standing({ group, replica: { brokerId, state, role, inSync } }: Broker) {
   return (
     <span className="replica-role">
       {group.cluster} · {group.brokerName} · {t('Replica {id}', { id: brokerId })}
       <StateBadge state={state} />
-      <Badge tone={isMaster ? 'accent' : 'neutral'}>{t(isMaster ? 'Master' : 'Slave')}</Badge>
+      <RoleBadge role={role} />
       {inSync !== undefined && (
         <Badge tone={inSync ? 'neutral' : 'warning'}>{t(inSync ? 'In sync' : 'Out of sync')}</Badge>
       )}
@@ -83,7 +84,8 @@ function Standing({ group, replica: { brokerId, state, isMaster, inSync } }: Bro
   );
 }
 
-function Status({ group, replica: { address, isMaster, lagBytes, responseMs, summary } }: Broker) {
+function Status({ group, replica: { address, role, lagBytes, responseMs, summary } }: Broker) {
+  const isMaster = role === 'master';
   const disk = summary?.diskRatio;
   const ofRole: [string, string][] = isMaster
     ? [

@@ -8,19 +8,24 @@ import { t } from '../../i18n';
 import { links } from '../../links';
 import { releaseText } from './release-text';
 import { replicaIds } from './replica-ids';
+import { RoleBadge } from './role-badge';
 import { StateBadge } from './state-badge';
 import { SwitchForm } from './switch-form';
 
+const OBSTACLES = {
+  'no-master': ['bad', 'No master'],
+  rejected: ['bad', 'Rejects sends'],
+  unknown: ['warning', 'State unknown'],
+} as const;
+
 export function ReplicaGroupCard({ group }: { group: ReplicaGroupView }) {
-  const { cluster, brokerName, masterEpoch, replicas } = group;
+  const { cluster, brokerName, masterEpoch, sends, replicas } = group;
   const isControlled = masterEpoch !== undefined;
   const inSync = replicas.filter((one) => one.inSync).map(({ brokerId }) => brokerId);
   const note = (
     <>
       {cluster}
-      {!replicas.some(({ isMaster, state }) => isMaster && state === 'up') && (
-        <Badge tone="bad">{t('No master')}</Badge>
-      )}
+      {sends.kind !== 'accepted' && <Badge tone={OBSTACLES[sends.kind][0]}>{t(OBSTACLES[sends.kind][1])}</Badge>}
       {isControlled && <Badge>{t('Epoch {epoch}', { epoch: masterEpoch })}</Badge>}
       {isControlled && (
         <Badge tone={inSync.length < replicas.length ? 'warning' : 'neutral'}>SyncStateSet: {replicaIds(inSync)}</Badge>
@@ -47,7 +52,8 @@ export function ReplicaGroupCard({ group }: { group: ReplicaGroupView }) {
   );
 }
 
-function Replica({ brokerId, address, isMaster, inSync, state, lagBytes, summary }: ReplicaView) {
+function Replica({ brokerId, address, role, inSync, state, lagBytes, summary }: ReplicaView) {
+  const isMaster = role === 'master';
   const disk = summary?.diskRatio;
   return (
     <li className={`replica ${state} ${isMaster ? 'master' : ''}`}>
@@ -60,7 +66,7 @@ function Replica({ brokerId, address, isMaster, inSync, state, lagBytes, summary
       </div>
       <div className="replica-role">
         <span className="mono">{address}</span>
-        <Badge tone={isMaster ? 'accent' : 'neutral'}>{t(isMaster ? 'Master' : 'Slave')}</Badge>
+        <RoleBadge role={role} />
         {inSync !== undefined && (
           <Badge tone={inSync ? 'neutral' : 'warning'}>{t(inSync ? 'In sync' : 'Out of sync')}</Badge>
         )}

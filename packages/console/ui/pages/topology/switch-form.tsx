@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { act, useApi, type OutputOf } from '../../api';
+import { act, useApi, type InputOf, type OutputOf } from '../../api';
 import { ActionForm } from '../../components/action';
 import { Badge } from '../../components/page';
 import { Loaded, Notice } from '../../components/states';
@@ -8,19 +8,28 @@ import { formatBytes } from '../../format';
 import { t } from '../../i18n';
 
 type Preview = OutputOf<'switchPreview'>;
+type Choice = Pick<InputOf<'switchMaster'>, 'brokerId' | 'masterEpoch'>;
+type Replica = Preview['group']['inSync'][number];
 
-/** A planned switch: shows the candidates, and elects the chosen one unless the group has changed since. */
+const isEligible = ({ inSync, masterBrokerId }: Preview['group'], id: number): boolean =>
+  id !== masterBrokerId && inSync.some(({ brokerId, alive }) => brokerId === id && alive);
+
+/** A planned switch. The candidates follow the cluster, and an election or a failure withdraws the choice. */
 export function SwitchForm({ cluster, brokerName }: { cluster: string; brokerName: string }) {
-  const preview = useApi('switchPreview', { brokerName }, { everyMs: false });
-  const [brokerId, choose] = useState<number>();
+  const preview = useApi('switchPreview', { brokerName }, { everyMs: 1000 });
+  const [choice, setChoice] = useState<Choice>();
+  const group = preview.isError ? undefined : preview.data?.group;
+  const isValid = choice && group?.masterEpoch === choice.masterEpoch && isEligible(group, choice.brokerId);
   const run = async (): Promise<string> => {
-    const { masterEpoch } = (preview.data as Preview).group;
-    await act('switchMaster', { cluster, brokerName, brokerId: brokerId as number, masterEpoch });
-    return t('Replica {id} is now master of {name}', { id: brokerId as number, name: brokerName });
+    const chosen = choice as Choice;
+    await act('switchMaster', { cluster, brokerName, ...chosen });
+    return t('Replica {id} is now master of {name}', { id: chosen.brokerId, name: brokerName });
   };
   return (
-    <ActionForm submit={t('Switch master')} isDisabled={brokerId === undefined || preview.isFetching} run={run}>
-      <Loaded query={preview}>{(data) => <Candidates {...data} chosen={brokerId} choose={choose} />}</Loaded>
+    <ActionForm submit={t('Switch master')} isDisabled={!isValid} run={run}>
+      <Loaded query={preview}>
+        {(data) => <Candidates {...data} chosen={isValid ? choice.brokerId : undefined} choose={setChoice} />}
+      </Loaded>
     </ActionForm>
   );
 }
@@ -30,12 +39,12 @@ function Candidates({
   candidates,
   chosen,
   choose,
-}: Preview & { chosen?: number; choose: (id: number) => void }) {
+}: Preview & { chosen: number | undefined; choose: (choice: Choice) => void }) {
   const rows = [...group.inSync, ...group.notInSync].sort((a, b) => a.brokerId - b.brokerId);
-  const obstacleOf = (row: (typeof rows)[number]) => {
-    if (row.brokerId === group.masterBrokerId) return <Badge tone="accent">{t('Master')}</Badge>;
-    if (!row.alive) return <Badge tone="bad">{t('Down')}</Badge>;
-    return group.inSync.includes(row) ? undefined : <Badge tone="warning">{t('Out of sync')}</Badge>;
+  const stateOf = ({ brokerId, alive }: Replica) => {
+    if (isEligible(group, brokerId)) return <Badge tone="good">{t('Eligible')}</Badge>;
+    if (brokerId === group.masterBrokerId) return <Badge tone="accent">{t('Master')}</Badge>;
+    return alive ? <Badge tone="warning">{t('Out of sync')}</Badge> : <Badge tone="bad">{t('Down')}</Badge>;
   };
   const change = { from: group.masterBrokerId ?? '–', to: chosen ?? '', epoch: group.masterEpoch + 1 };
   return (
@@ -53,20 +62,21 @@ function Candidates({
                 <input
                   type="radio"
                   name="brokerId"
-                  disabled={obstacleOf(row) !== undefined}
-                  onChange={() => choose(row.brokerId)}
+                  disabled={!isEligible(group, row.brokerId)}
+                  checked={row.brokerId === chosen}
+                  onChange={() => choose({ brokerId: row.brokerId, masterEpoch: group.masterEpoch })}
                 />
                 {t('Replica {id}', { id: row.brokerId })}
               </label>
             ),
           },
-          { header: t('Address'), cell: ({ brokerAddress }) => brokerAddress, className: 'mono' },
+          { header: t('Address'), cell: ({ brokerAddress }) => brokerAddress, className: 'mono', isSecondary: true },
           {
             header: t('Log end'),
             cell: ({ brokerId }) => formatBytes(candidates?.find((one) => one.brokerId === brokerId)?.maxOffset),
             className: 'number',
           },
-          { header: t('State'), cell: (row) => obstacleOf(row) ?? <Badge tone="good">{t('Eligible')}</Badge> },
+          { header: t('State'), cell: stateOf },
         ]}
       />
       {chosen !== undefined && (

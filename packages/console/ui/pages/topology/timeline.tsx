@@ -54,6 +54,8 @@ function Entry({ incident, atMs, isBrief }: { incident: Incident; atMs: number; 
   const loss = lossOf(incident);
   const isForced = steps.some(({ lossRisk }) => lossRisk === 'forced') && cause.label !== t('Forced election');
   const durationMs = last.isOngoing ? Math.max(0, atMs - last.sinceMs) : last.durationMs;
+  const duration = formatDuration(durationMs);
+  const since = formatTime(last.sinceMs);
   return (
     <li className={last.isOngoing || loss.tone === 'bad' ? 'bad' : cause.tone}>
       <div className="row">
@@ -63,13 +65,13 @@ function Entry({ incident, atMs, isBrief }: { incident: Incident; atMs: number; 
         <Badge tone={loss.tone}>{loss.label}</Badge>
       </div>
       <div className="row muted">
-        <span>{formatTime(last.sinceMs)}</span>
+        <span>{incident.isStartKnown ? since : t('Began before {time}', { time: since })}</span>
         <span>{t('Epoch {epoch}', { epoch: last.masterEpoch })}</span>
         {durationMs !== undefined && (
           <span className="duration">
             <Timer />
             {t(last.isOngoing ? 'No master for {duration} so far' : 'No master for {duration}', {
-              duration: formatDuration(durationMs),
+              duration: incident.isStartKnown ? duration : t('at least {duration}', { duration }),
             })}
           </span>
         )}

@@ -5,8 +5,8 @@ import { useApi, type OutputOf } from '../../api';
 import { Badge, Card, Page } from '../../components/page';
 import { Empty, Loaded, Notice } from '../../components/states';
 import { Table } from '../../components/table';
-import { formatNumber } from '../../format';
-import { t } from '../../i18n';
+import { formatClock, formatNumber } from '../../format';
+import { messageOf, t } from '../../i18n';
 import { RelatedFindings } from '../overview/findings';
 import { releaseText } from './release-text';
 import { ReplicaGroupCard } from './replica-group';
@@ -19,19 +19,19 @@ const RECENT_INCIDENTS = 3;
 export function TopologyPage() {
   const query = useApi('topology', {}, { everyMs: 1000 });
   return (
-    <Page title={t('Topology')} subtitle={t('Updated every second')}>
+    <Page title={t('Topology')} subtitle={query.data && t('As of {time}', { time: formatClock(query.data.atMs) })}>
       <Loaded query={query}>
         {(topology) => (
           <>
             {topology.controllerProblem && (
               <Notice tone="warning" title={t('The controllers did not report the replica groups')}>
-                <p>{topology.controllerProblem}</p>
+                <p>{messageOf({ message: topology.controllerProblem })}</p>
               </Notice>
             )}
             {topology.groups.map((group) => (
               <ReplicaGroupCard key={group.brokerName} group={group} />
             ))}
-            {topology.groups.length === 0 && (
+            {topology.groups.length === 0 && topology.nameServers.some(({ state }) => state === 'up') && (
               <Card title={t('Brokers')}>
                 <Empty title={t('No broker is registered')} />
               </Card>
@@ -65,7 +65,7 @@ export function TopologyPage() {
   );
 }
 
-function Controllers({ controllers }: Topology) {
+function Controllers({ controllers, groups }: Topology) {
   const usesEtcd = controllers.some(({ consensus }) => consensus === 'etcd');
   const failing = controllers.filter(({ consensusProblem }) => consensusProblem !== undefined);
   return (
@@ -84,7 +84,10 @@ function Controllers({ controllers }: Topology) {
         rows={controllers}
         rowKey={({ address }) => address}
         empty={
-          <Empty title={t('No controller was found')} hint={t('Without controllers, brokers do not fail over.')} />
+          <Empty
+            title={t('No controller was found')}
+            hint={groups.length > 0 ? t('Without controllers, brokers do not fail over.') : undefined}
+          />
         }
         columns={[
           { header: t('ID'), cell: ({ id }) => id ?? '–' },

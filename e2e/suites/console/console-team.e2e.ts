@@ -131,6 +131,15 @@ interopSuite('the console for a team', ['chromium'], () => {
       'Deleted shop-returns',
     );
 
+    const resize = { data: { name: 'shop-orders', writeQueueNums: 2, readQueueNums: 2 } };
+    expect((await tab.page.request.post('/api/updateTopic', resize)).status()).toBe(200);
+    const producer = new Producer({ nameServers: scene.cluster.namesrvAddress, credentials: ADMIN, log: silentLog });
+    await soon('the new queue has a message', () => producer.send({ topic: 'shop-orders', body: 'x', queueId: 1 }));
+    await producer.stop();
+    Object.assign(resize.data, { writeQueueNums: 1, readQueueNums: 1 });
+    const refusal = await (await tab.page.request.post('/api/updateTopic', resize)).text();
+    expect([refusal.includes('groups of other teams'), refusal.includes('hr-')]).toEqual([true, false]);
+
     await tab.page.goto('/groups');
     expect(await tab.perform('Create group', { Name: 'shop-refunds' })).toBe('Created shop-refunds');
     await tab.page.goto('/dead-letters/shop-billing');

@@ -131,6 +131,15 @@ interopSuite('the console tells the truth', ['chromium', 'jdk', 'maven'], () => 
       await showsServing();
     });
 
+    it('shows the banner while the master is read-only', async () => {
+      const { admin } = scene.cluster;
+      const { address } = (await roles()).master;
+      await admin.brokers.updateConfig(address, 'brokerPermission', '4');
+      await showsOutage('The master of broker-a rejects sends');
+      await admin.brokers.updateConfig(address, 'brokerPermission', '6');
+      await showsServing();
+    });
+
     it('keeps the ids without the controller, and the master without the name server too', async () => {
       const { tab, cluster } = scene;
       const ids = await idsByAddress();
@@ -335,6 +344,29 @@ interopSuite('the console tells the truth', ['chromium', 'jdk', 'maven'], () => 
         consumer.kill();
         await proxy?.stop();
       }
+    });
+
+    it('marks counts as partial while a replica group is down, and changes nothing without the controller', async () => {
+      const { tab, cluster } = scene;
+      await cluster.b.kill();
+      await tab.page.goto('/topics/orders');
+      await tab.sees('No response from broker-b');
+      expect(await tab.value('Messages')).toMatch(/^≥ \d/);
+      await tab.check('partial');
+      await cluster.b.start();
+      await cluster.recovered();
+
+      await cluster.controller.kill();
+      await tab.page.goto('/groups/java');
+      await until('the console has noticed', async () => {
+        const { controllerProblem } = await (await tab.page.request.get('/api/topology')).json();
+        expect(controllerProblem).toBeDefined();
+      });
+      expect(await tab.perform('Edit', { Retries: '1' })).toMatch(/the controllers cannot tell/);
+      await tab.page.goto('about:blank');
+      await cluster.controller.start();
+      await cluster.recovered();
+      expect(tab.takeErrors().filter((error) => !/status of (404|502)/.test(error))).toEqual([]);
     });
 
     it.each([

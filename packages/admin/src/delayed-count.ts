@@ -18,7 +18,13 @@ const NOT_COUNTED: DelayedCount = { count: 0, isComplete: false };
 
 /** A request that fails makes the count incomplete, so that the rest of a topic's status is still shown. */
 export async function countDelayed(rpc: AdminRpc, address: string, topic: string): Promise<DelayedCount> {
-  const parts = [countTimers(rpc, address, topic), countLevels(rpc, address, topic)];
+  // The broker tells the timers only to a user who may read the whole cluster.
+  const timers = rpc.denials.orNarrower(
+    'timers',
+    () => countTimers(rpc, address, topic),
+    async () => NOT_COUNTED,
+  );
+  const parts = [timers, countLevels(rpc, address, topic)];
   return sumOfDelayed(await Promise.all(parts.map((part) => part.catch(() => NOT_COUNTED))));
 }
 

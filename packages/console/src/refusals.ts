@@ -21,6 +21,10 @@ export const REFUSALS = {
     'CLUSTER_ERROR',
     '{name} has no master and would miss the change (nothing was changed; mqadmin can change the other groups alone)',
   ],
+  'silent-controllers': [
+    'CLUSTER_ERROR',
+    'the controllers cannot tell whether a replica group would miss the change: {problem} (nothing was changed; mqadmin can change the running groups)',
+  ],
   'partly-changed': ['CLUSTER_ERROR', 'changed only {addresses}: {problem}'],
   'nothing-changed': ['BAD_REQUEST', 'nothing was changed, so nothing was saved'],
   'no-broker': ['NOT_FOUND', 'there is no broker at {address}'],
@@ -37,6 +41,15 @@ export const REFUSALS = {
     'HIDES_MESSAGES',
     '{problem} (keep as many read queues as write queues, and drain queues before you remove them; or select "Allow unread messages")',
   ],
+  'hides-count': [
+    'HIDES_MESSAGES',
+    'the removed queues have up to {count} unread messages: {problem} (follow the steps above, or select "Allow unread messages")',
+  ],
+  'foreign-readers': [
+    'HIDES_MESSAGES',
+    'the removed queues may have messages that groups of other teams have not read (lower only the write queues, and ask an operator to lower the read queues)',
+  ],
+  'no-receiver': ['BAD_REQUEST', 'no online consumer would get the next letter: {problem}'],
   'redrive-record': ['BAD_REQUEST', 'the offsets of {name} record which dead letters were redriven or discarded'],
   'letters-busy': ['CONFLICT', 'the dead letters of {name} are being redriven or discarded'],
   'own-user': [

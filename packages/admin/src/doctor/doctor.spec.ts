@@ -439,6 +439,7 @@ it('shows recent log entries only under a finding about their server, and warns 
   const log = [
     { ...entry, text: 'slow disk', level: 'warn', isRecurring: true },
     { ...entry, text: 'a consumer has another filter', level: 'warn', isRecurring: true },
+    { ...entry, text: 'disk write failed; retrying', level: 'warn', agoMs: 33_000 },
     { ...entry, text: 'the disk was slow', level: 'warn', agoMs: 104_000 },
     { ...entry, text: 'old', agoMs: 3_600_000 },
     { ...entry, text: 'ended', code: 'ENOSPC' },

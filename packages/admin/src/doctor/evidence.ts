@@ -6,6 +6,8 @@ const RECENT_MS = 15 * 60_000;
 const MAX_LINES = 5;
 /** Every failover and every faulty client causes warnings, so one counts only while it goes on. */
 const RECENT_WARNING_MS = 60_000;
+/** What a server retries is logged again for as long as it fails. */
+const RETRY_MS = 10_000;
 const REPLICATION = /replica|slave|master|controller|epoch|sync|elect|raft|etcd|leader|store|disk|cluster/i;
 /** The warnings that can explain a finding, by its section. An error can explain any. */
 const RELATED_WARNINGS: Readonly<Record<string, RegExp>> = {
@@ -62,7 +64,8 @@ export function withEvidence(cluster: Snapshot, findings: readonly Finding[]): F
 function mayExplain(quotation: Quotation, { section }: Finding): boolean {
   if ('setting' in quotation || quotation.logged.level === 'error') return true;
   const { text, agoMs, isRecurring } = quotation.logged;
-  return (isRecurring || agoMs < RECENT_WARNING_MS) && RELATED_WARNINGS[section]?.test(text) === true;
+  const isCurrent = isRecurring || agoMs < (text.includes('retrying') ? RETRY_MS : RECENT_WARNING_MS);
+  return isCurrent && RELATED_WARNINGS[section]?.test(text) === true;
 }
 
 /** Leaves out of the servers' reports what these findings show as evidence, so that no warning repeats it. */

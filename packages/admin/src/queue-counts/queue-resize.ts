@@ -40,6 +40,8 @@ const STEPS =
 export class QueueResize {
   /** What the change hides, if that is allowed. */
   readonly warnings: string[] = [];
+  /** After `check`: how many messages the removed queues would hide at most; NaN if that is unknown. */
+  hiddenLimit = 0;
   private readonly shrinks: Shrink[] = [];
   private readonly finders = new Map<string, ReturnType<AdminApis['groups']['configFinder']>>();
 
@@ -91,8 +93,10 @@ export class QueueResize {
     try {
       this.shrinks.push({ ...removed, endSum: await this.endSumOf(removed) });
       const unread = await unreadMessagesIn(this.admin, this.findGroup, await this.holdersOf(master, topic), removed);
-      if (unread.length > 0) problems.push(`${queues} would hide ${shortList(unread)}`);
+      this.hiddenLimit += unread.limit;
+      if (unread.descriptions.length > 0) problems.push(`${queues} would hide ${shortList(unread.descriptions)}`);
     } catch (error) {
+      this.hiddenLimit = NaN;
       problems.push(`${queues} may have unread messages, which could not be counted: ${textOf(error)}`);
     }
     return problems;

@@ -14,6 +14,12 @@ export interface RemovedQueues {
   readonly firstId: number;
 }
 
+export interface UnreadMessages {
+  readonly descriptions: string[];
+  /** At most this many; NaN if that is unknown. */
+  readonly limit: number;
+}
+
 const MAX_NAMED = 5;
 
 const messages = (count: number, kind: string): string => `${count} ${kind} message${count === 1 ? '' : 's'}`;
@@ -29,7 +35,7 @@ export async function unreadMessagesIn(
   findGroup: FindGroup,
   holders: readonly BrokerLocation[],
   removed: RemovedQueues,
-): Promise<string[]> {
+): Promise<UnreadMessages> {
   const { address, config, firstId } = removed;
   const { topicName: topic } = config;
   const found: string[] = [];
@@ -54,13 +60,14 @@ export async function unreadMessagesIn(
     for (const lines of await mapLimited(readers, (reader) => unreadBy(admin, reader, removed))) found.push(...lines);
   }
 
-  if (movesDelayed === true) return found;
+  const limit = found.length > 0 ? stored : 0;
+  if (movesDelayed === true) return { descriptions: found, limit };
 
   // A broker counts them by topic, and RocketMQ delivers each to the queue for which it was sent.
   const { count, isComplete } = await admin.topics.delayedAt(address, topic);
   if (!isComplete) found.push('an unknown number of delayed messages');
   else if (count > 0) found.push(`up to ${messages(count, 'delayed')}`);
-  return found;
+  return { descriptions: found, limit: isComplete ? limit + count : NaN };
 }
 
 async function unreadBy(

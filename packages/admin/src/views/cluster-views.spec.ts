@@ -134,6 +134,15 @@ describe('with one hung replica group', () => {
     expect(a).toMatchObject({ sends: { kind: 'unknown' }, replicas: [{ role: 'unknown' }, { role: 'unknown' }] });
   });
 
+  it('names a replica group that the name servers have dropped, and calls no group offline then', async () => {
+    const { views, state } = cluster();
+    await views.sources();
+    state.registered = ['a:0'];
+    expect(await views.groupSizes(['billing'])).toEqual({ items: [{ name: 'billing' }], unreachable: ['b', 'c'] });
+    state.nowMs = 3_600_000;
+    expect(await views.groupSizes(['billing'])).toEqual({ items: [{ name: 'billing', online: 0 }], unreachable: [] });
+  });
+
   it('knows no age of a lag if one queue does not, and no lag without offsets', async () => {
     const { views, admin } = cluster();
     admin.groups.delaysAt.mockResolvedValueOnce(new Map());
@@ -159,7 +168,7 @@ describe('with one hung replica group', () => {
     admin.groups.progressAt.mockRejectedValueOnce(denied).mockRejectedValueOnce(denied);
     expect((await views.topicGroups('orders', ['secret'])).items).toEqual([{ name: 'secret' }]);
     expect(await views.topicGroups('orders', ['billing'])).toEqual({
-      items: [{ name: 'billing', lag: 12, online: 0 }],
+      items: [{ name: 'billing', lag: 12, online: undefined }],
       unreachable: ['c'],
     });
   });

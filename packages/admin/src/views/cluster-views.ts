@@ -74,14 +74,18 @@ export class ClusterViews {
     return listGroups(this.admin, await this.sources());
   }
 
-  /** Counts online consumers, with one request per group and replica group: pass a page of `groups()`, not all. */
-  async groupSizes(names: readonly string[]): Promise<PartialList<{ name: string; online: number }>> {
+  /**
+   * Counts online consumers, with one request per group and replica group: pass a page of `groups()`, not all.
+   * A group is not called offline while a replica group, which may have its members, is missing.
+   */
+  async groupSizes(names: readonly string[]): Promise<PartialList<{ name: string; online: number | undefined }>> {
     const { items, unreachable } = await collect(await this.sources(), ({ address }) =>
       mapLimited(names, async (name) => ({ name, connection: await this.admin.groups.connectionAt(address, name) })),
     );
     const clientsOf = (name: string): string[] =>
       items.flatMap((one) => (one.name === name && one.connection?.connectionSet) || []).map((one) => one.clientId);
-    return { items: names.map((name) => ({ name, online: new Set(clientsOf(name)).size })), unreachable };
+    const none = unreachable.length === 0 ? 0 : undefined;
+    return { items: names.map((name) => ({ name, online: new Set(clientsOf(name)).size || none })), unreachable };
   }
 
   /**

@@ -20,6 +20,8 @@ export interface Sources {
 }
 
 const HUNG_AFTER_MS = 2000;
+/** How long a broker or a replica group that nobody lists any more is remembered. */
+export const UNLISTED_KEPT_MS = 3_600_000;
 
 /** A node that responds with an error is up. */
 export function stateAfter(error: unknown): NodeState {
@@ -29,10 +31,18 @@ export function stateAfter(error: unknown): NodeState {
 
 /** Finds the brokers that respond, so that a read model does not wait for the timeouts of the others. */
 export class Reachability {
+  /** When each replica group was last known. Name servers drop one that is down, and lists would look whole. */
+  private knownAtMs = new Map<string, number>();
+
   constructor(
     private readonly admin: Pick<AdminApis, 'brokers' | 'topics' | 'rights'>,
     readonly host: Pick<Host, 'clock' | 'timers' | 'network'>,
   ) {}
+
+  /** Replaces the replica groups that `sources` misses if they are not registered. */
+  expect(brokerNames: readonly string[]): void {
+    this.knownAtMs = new Map(brokerNames.map((name) => [name, this.host.clock.wallMs()]));
+  }
 
   /** Stops waiting for a cheap request. @throws ClientError TIMEOUT */
   promptly<T>(request: Promise<T>): Promise<T> {
@@ -61,10 +71,20 @@ export class Reachability {
     const states = await Promise.all(
       candidates.map(({ address }) => this.promptly(this.admin.rights.scopeAt(address)).then(() => 'up', stateAfter)),
     );
+    const silent = candidates.filter((_, at) => states[at] !== 'up').map(({ brokerName }) => brokerName);
     return {
       brokers: candidates.filter((_, at) => states[at] === 'up'),
-      unreachable: candidates.filter((_, at) => states[at] !== 'up').map(({ brokerName }) => brokerName),
+      unreachable: [...silent, ...this.missingFrom(registered)].sort(),
     };
+  }
+
+  private missingFrom(registered: readonly BrokerLocation[]): string[] {
+    const nowMs = this.host.clock.wallMs();
+    const names = new Set(registered.map(({ brokerName }) => brokerName));
+    for (const name of names) this.knownAtMs.set(name, nowMs);
+    return [...this.knownAtMs].flatMap(([name, atMs]) =>
+      names.has(name) || nowMs - atMs >= UNLISTED_KEPT_MS ? [] : name,
+    );
   }
 }
 

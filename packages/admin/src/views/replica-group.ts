@@ -1,6 +1,7 @@
 import type { AdminApis } from '../admin-apis';
 import { summarize, type BrokerSummary } from '../broker-status';
 import { FAILING_MS } from '../doctor/checks/symptoms';
+import { WRITE } from '../doctor/checks/write-permissions';
 import { stateAfter, type NodeState, type Reachability } from './reachability';
 
 /** `unknown`: no controller or name server lists the broker, and it does not tell either. */
@@ -27,7 +28,7 @@ export interface ReplicaView {
 /** What becomes of a send to a replica group. */
 export type Sends =
   | { readonly kind: 'accepted' | 'no-master' | 'unknown' }
-  /** `problem` is the master's own words. */
+  /** `problem` is what the master has reported. */
   | { readonly kind: 'rejected'; readonly problem: string };
 
 /** A replica group. The epochs are undefined unless the controllers reported it. */
@@ -104,6 +105,8 @@ function sendsOf(readings: readonly Reading[]): Sends {
 }
 
 function sendProblemOf(status: Status): string | undefined {
+  if ((Number(status.get('brokerPermission') ?? WRITE) & WRITE) === 0) return 'brokerPermission forbids writes';
+  if (Number(status.get('waitedMs_acknowledgement')) >= FAILING_MS) return 'its slaves acknowledge no messages';
   const isFailing = Number(status.get('sendsFailingMs')) >= FAILING_MS;
   return (
     status.get('storeFailure') || status.get('sendRejection') || (isFailing ? status.get('sendsFailedCode') : undefined)

@@ -10,7 +10,7 @@ export interface TopicGroup {
   readonly name: string;
   /** Messages of this topic that the group has not acknowledged. Also undefined if the group broadcasts. */
   readonly lag: number | undefined;
-  /** Connected consumers of the group. */
+  /** Connected consumers of the group. Also undefined if only a missing replica group can have some. */
   readonly online: number | undefined;
 }
 
@@ -43,7 +43,11 @@ export async function readTopicGroups(
     const parts = items.flatMap((part) => (part?.name === name ? [part] : []));
     if (parts.length === 0) return { name, lag: undefined, online: undefined };
     const clientIds = new Set(parts.flatMap(({ clients }) => clients.map(({ clientId }) => clientId)));
-    return { name, lag: sumOfKnown(parts.map(({ lag }) => lag)), online: clientIds.size };
+    return {
+      name,
+      lag: sumOfKnown(parts.map(({ lag }) => lag)),
+      online: clientIds.size || (unreachable.length === 0 ? 0 : undefined),
+    };
   };
   return { items: names.map(groupOf).sort((a, b) => (b.lag ?? -1) - (a.lag ?? -1)), unreachable };
 }

@@ -5,7 +5,7 @@ import { locationsOf, type BrokerLocation } from '../cluster';
 import type { ControllerMetadata, Inventory } from '../controller-admin';
 import { isDenied } from '../errors';
 import { releaseOf, type Release } from '../release';
-import { stateAfter, type NodeState, type Reachability } from './reachability';
+import { UNLISTED_KEPT_MS, stateAfter, type NodeState, type Reachability } from './reachability';
 import { withStatus, type Member, type Membership, type ReplicaGroupView } from './replica-group';
 
 /** A name server, proxy or controller. */
@@ -39,9 +39,6 @@ export interface Topology {
   readonly groups: readonly ReplicaGroupView[];
 }
 
-/** Name servers drop a dead broker at once. Without controllers, only the previous topology knows it. */
-const UNLISTED_KEPT_MS = 3_600_000;
-
 export async function readTopology(admin: AdminApis, reach: Reachability, previous?: Topology): Promise<Topology> {
   const atMs = reach.host.clock.wallMs();
   const [nameServers, controllers] = await Promise.all([readNameServers(admin, reach), readControllers(admin, reach)]);
@@ -56,6 +53,7 @@ export async function readTopology(admin: AdminApis, reach: Reachability, previo
           return undefined;
         });
   const groups = membershipsOf(registered, inventory, previous?.groups ?? [], atMs);
+  reach.expect(groups.map(({ brokerName }) => brokerName));
   return {
     atMs,
     nameServers: nameServers.map(({ address, state, release }) => ({ address, state, release })),

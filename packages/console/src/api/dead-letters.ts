@@ -1,5 +1,6 @@
 import type { Admin, DeadLetterSelection } from '@batonmq/admin';
 import { formatMessageLine, hasCondition } from '@batonmq/admin/internals';
+import { codeOf, textOf } from '@batonmq/host';
 import { DLQ_PREFIX } from '@batonmq/message';
 import * as v from 'valibot';
 import { refusal } from '../refusals';
@@ -90,11 +91,16 @@ export const deadLetterQueries = {
   }),
 };
 
+function explainNoReceiver(error: unknown): never {
+  const isRefused = codeOf(error) === 'BAD_OPTION' && /^no (push|gRPC) consumer/.test(textOf(error));
+  throw isRefused ? refusal('no-receiver', { problem: textOf(error) }, error) : error;
+}
+
 export const deadLetterActions = {
   redrive: endpoint(v.strictObject({ ...handled, topic: v.optional(name) }), async ({ admin }, input) => {
     const { group, max, topic } = input;
     const redrive = (): Promise<number> => admin.deadLetters.redrive(group, { ...selectionOf(input), max, topic });
-    return { redriven: await exclusively(admin, group, redrive) };
+    return { redriven: await exclusively(admin, group, redrive).catch(explainNoReceiver) };
   }),
 
   discardDeadLetters: endpoint(v.strictObject(handled), async ({ admin }, input) => {

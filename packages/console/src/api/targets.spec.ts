@@ -25,3 +25,16 @@ it('applyToEach says which brokers have a change that failed halfway', async () 
   const change = jest.fn().mockResolvedValueOnce(undefined).mockRejectedValue(new Error('timeout'));
   await expect(applyToEach([master, { address: 'b:1' }], change)).rejects.toThrow('changed only a:1: timeout');
 });
+
+it.each([
+  ['failed', true],
+  ['unknowable', false],
+])('while the inventory of the controllers is %s, a change is refused: %s', async (kind, isRefused) => {
+  const workspace = {
+    admin: { brokers: { find: async () => [master] }, coverageOf: async () => ({ inventory: { kind, problem: 'x' } }) },
+    topology: { get: async () => ({ groups: [], controllerProblem: 'x' }) },
+    seesCluster: true,
+  };
+  const [{ status }] = await Promise.allSettled([allMasters(workspace as unknown as Workspace)]);
+  expect(status === 'rejected').toBe(isRefused);
+});

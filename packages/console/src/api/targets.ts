@@ -7,19 +7,23 @@ import type { Workspace } from '../workspace/workspace';
 /**
  * The masters of the console's cluster.
  * @param cluster the cluster that the request names; any other than the console's is not found
- * @throws ConsoleError CLUSTER_ERROR if a replica group has none, because it would miss the change
+ * @throws ConsoleError CLUSTER_ERROR if a replica group has none, or may have none, because it would miss the change
  */
 export async function allMasters(workspace: Workspace, cluster?: string): Promise<BrokerLocation[]> {
-  const [brokers, { groups }] = await Promise.all([
+  const [brokers, { groups, controllerProblem }] = await Promise.all([
     workspace.admin.brokers.find({ cluster }),
-    workspace.seesCluster ? workspace.topology.get() : { groups: [] },
+    workspace.seesCluster ? workspace.topology.get() : { groups: [], controllerProblem: undefined },
   ]);
   // The name servers drop a group whose brokers are all down; the topology still has it.
   const known = groups.filter((one) => one.cluster === (cluster ?? one.cluster));
   const masters = brokers.filter(({ brokerId }) => brokerId === 0);
   const vacant = [...brokers, ...known].find((one) => !masters.some(({ brokerName }) => brokerName === one.brokerName));
-  if (vacant === undefined) return masters;
-  throw refusal('no-master', { name: vacant.brokerName });
+  if (vacant !== undefined) throw refusal('no-master', { name: vacant.brokerName });
+  if (controllerProblem !== undefined && masters[0] !== undefined) {
+    const { inventory } = await workspace.admin.coverageOf(masters[0].cluster);
+    if (inventory.kind === 'failed') throw refusal('silent-controllers', { problem: inventory.problem });
+  }
+  return masters;
 }
 
 /**

@@ -1,8 +1,9 @@
-import { queueCountsOf } from '@batonmq/admin/internals';
+import { queueCountsOf, type QueueResize } from '@batonmq/admin/internals';
 import { BatonError, textOf } from '@batonmq/host';
 import * as v from 'valibot';
 import { ConsoleError } from '../errors';
 import { refusal } from '../refusals';
+import type { Workspace } from '../workspace/workspace';
 import { changesOf, count, endpoint, name, text } from './endpoint';
 import { pageInput, pageNames, pageOf } from './paging';
 import { allMasters, applyToEach, hasSettings, mastersOfTopic } from './targets';
@@ -19,11 +20,16 @@ const READ_WRITE = 6;
 const allowsUnread = v.optional(v.boolean(), false);
 const howToAllow = 'select "Allow unread messages"';
 
-/** Replaces the hint of the shared rule by one that the UI can translate. */
-function explainHiding(error: unknown): never {
-  if (!(error instanceof BatonError) || error.code !== 'HIDES_MESSAGES') throw error;
-  throw refusal('hides-messages', { problem: error.message.replace(` (${error.hint})`, '') }, error);
-}
+/** Replaces the error of the shared rule by one that the UI can translate, and that names no other team's group. */
+const explainHiding =
+  ({ seesCluster }: Workspace, resize: QueueResize) =>
+  (error: unknown): never => {
+    if (!(error instanceof BatonError) || error.code !== 'HIDES_MESSAGES') throw error;
+    const problem = error.message.replace(` (${error.hint})`, '');
+    const count = resize.hiddenLimit;
+    if (!seesCluster && problem.includes('no permission to access Group:')) throw refusal('foreign-readers', {}, error);
+    throw count > 0 ? refusal('hides-count', { count, problem }, error) : refusal('hides-messages', { problem }, error);
+  };
 
 export const topicQueries = {
   topics: endpoint(
@@ -76,7 +82,8 @@ export const topicActions = {
       const attributes = messageType === 'UNSPECIFIED' ? {} : { attributes: `+message.type=${messageType}` };
       const wanted = { topicName: name, ...config, ...attributes };
       const changes = missing.map((master) => ({ master, before: undefined, after: wanted }));
-      await admin.queueResize({ allowsUnread, howToAllow }).check(changes).catch(explainHiding);
+      const resize = admin.queueResize({ allowsUnread, howToAllow });
+      await resize.check(changes).catch(explainHiding(workspace, resize));
       const expansion = admin.topicExpansion();
       const steps = (): string => [...expansion.remaining, ...expansion.warnings].join('; ');
       await applyToEach(missing, (master) =>
@@ -105,13 +112,13 @@ export const topicActions = {
         }),
       );
       const resize = admin.queueResize({ allowsUnread, howToAllow });
-      await resize.check(changes).catch(explainHiding);
+      await resize.check(changes).catch(explainHiding(workspace, resize));
 
       await applyToEach(changes, async ({ master, after }) => {
         await admin.topics.save(master.address, after);
         await resize
           .verify(master)
-          .catch(explainHiding)
+          .catch(explainHiding(workspace, resize))
           .finally(() => admin.nameServers.resizeOrder(name, new Map([[master.brokerName, after]])));
       });
     },

@@ -6,12 +6,12 @@ const RECENT_CHECK_MS = 60_000;
 
 interface Checked extends DoctorReport {
   readonly atMs: number;
-  /** The states of the nodes when the check began. */
-  readonly states: string;
+  /** How often the nodes had been seen to change when the check began. */
+  readonly changes: number;
 }
 
 /** A report of `doctor`. It is outdated if a node has changed its state since the check began. */
-export type HealthReport = Omit<Checked, 'states'> & { readonly isOutdated: boolean };
+export type HealthReport = Omit<Checked, 'changes'> & { readonly isOutdated: boolean };
 
 const statesOf = ({ nameServers, controllers, groups }: Topology): string =>
   JSON.stringify([
@@ -22,6 +22,8 @@ const statesOf = ({ nameServers, controllers, groups }: Topology): string =>
 /** Runs `doctor` on demand. A check waits for problems to clear, so it is much slower than the topology. */
 export class Health {
   private readonly checked = new Cached<Checked>((previous) => this.check(previous), { freshMs: 2000, costFactor: 1 });
+  private states = '';
+  private changes = 0;
 
   constructor(
     private readonly admin: Pick<Admin, 'doctor'>,
@@ -33,14 +35,22 @@ export class Health {
   async report(): Promise<HealthReport | undefined> {
     const checked = await this.checked.peek();
     if (checked === undefined) return undefined;
-    const { states, ...report } = checked;
-    return { ...report, isOutdated: states !== statesOf(await this.topology.get()) };
+    const { changes, ...report } = checked;
+    return { ...report, isOutdated: changes !== (await this.countChanges()) };
+  }
+
+  /** A count, because a fault can begin and end during one check. */
+  private async countChanges(): Promise<number> {
+    const states = statesOf(await this.topology.get());
+    if (states !== this.states) this.changes++;
+    this.states = states;
+    return this.changes;
   }
 
   private async check(previous: Checked | undefined): Promise<Checked> {
-    const states = statesOf(await this.topology.get());
+    const changes = await this.countChanges();
     const isRecent = previous !== undefined && Date.now() - previous.atMs < RECENT_CHECK_MS;
     const report = await this.admin.doctor({ proxies: this.proxies, ...(!isRecent && { gracePeriodMs: 0 }) });
-    return { ...report, atMs: Date.now(), states };
+    return { ...report, atMs: Date.now(), changes };
   }
 }

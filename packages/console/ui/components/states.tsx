@@ -1,11 +1,12 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { CircleAlert, CircleCheck, Inbox, Info, TriangleAlert } from 'lucide-react';
-import type { ReactNode } from 'react';
+import { useContext, type ReactNode } from 'react';
 import { ApiError } from '../api';
 import { formatClock } from '../format';
 import { messageOf, t, type Text } from '../i18n';
 import { useIsOld } from '../use-is-old';
 import type { Tone } from './page';
+import { IsPartial } from './partial';
 
 const ICONS = { neutral: Info, accent: Info, good: CircleCheck, warning: TriangleAlert, bad: CircleAlert };
 
@@ -75,11 +76,12 @@ function Loading() {
 }
 
 export function Empty({ title, hint }: { title: string; hint?: string | undefined }) {
+  const isPartial = useContext(IsPartial);
   return (
     <div className="empty">
       <Inbox />
-      <strong>{title}</strong>
-      {hint && <p>{hint}</p>}
+      <strong>{isPartial ? t('Nothing in the replica groups that responded') : title}</strong>
+      {hint && !isPartial && <p>{hint}</p>}
     </div>
   );
 }
@@ -106,7 +108,9 @@ export function Loaded<T extends object>({
           <p>{t('Its data is missing here.')}</p>
         </Notice>
       )}
-      {data === undefined ? !error && <Loading /> : !isGone && children(data)}
+      {data === undefined
+        ? !error && <Loading />
+        : !isGone && <IsPartial value={unreachable.length > 0}>{children(data)}</IsPartial>}
     </>
   );
 }

@@ -362,8 +362,7 @@ export const chinese = {
   Preview: '预览',
   'New offset': '新位点',
   'New lag': '重置后堆积',
-  'Messages delivered again: {again}. Messages skipped: {skipped}.':
-    '重新投递：{again} 条。跳过：{skipped} 条。',
+  'Messages delivered again: {again}. Messages skipped: {skipped}.': '重新投递：{again} 条。跳过：{skipped} 条。',
   'No consumer is online': '没有在线的消费者',
   'Open the first unconsumed message': '查看最早未消费的消息',
   'Not checked: {what} ({why}; {remedy}).': '未检查：{what}（{why}；{remedy}）。',
@@ -520,6 +519,10 @@ export const chinese = {
   'You are still logged in': '退出失败，你仍处于登录状态',
   'The master of {name} rejects sends': '{name} 的主节点拒绝发送',
   'Too few replicas are in sync.': '已同步的副本太少。',
+  'Its brokerPermission forbids writes.': '它的 brokerPermission 禁止写入。',
+  'Its slaves acknowledge no messages.': '它的从节点没有确认任何消息。',
+  'The console cannot tell whether {names} accepts sends': '控制台无法判断 {names} 是否接受发送',
+  'Nothing in the replica groups that responded': '已响应的副本组中没有内容',
   'Its answer: {problem}': '它的答复：{problem}',
   'No name server responds': '所有 NameServer 均无响应',
   'Running clients keep their routes, but none can start or follow a failover. Start the name servers.':

@@ -24,7 +24,7 @@ export function Layout({ children }: { children: ReactNode }) {
   const seesCluster = useSeesCluster();
   const sections = SECTIONS.filter((section) => seesCluster || !section.needsCluster);
   const logout = useMutation({ mutationFn: logOut });
-  const { data: topology, error } = useApi('topology', {}, { enabled: seesCluster });
+  const { data: topology, error } = useApi('topology', {}, { enabled: seesCluster, everyMs: 1000 });
   const needsCluster = error instanceof ApiError && error.code === 'CLUSTER_REQUIRED';
   const [isMenuOpen, setMenuOpen] = useState(false);
   const main = useRef<HTMLElement>(null);

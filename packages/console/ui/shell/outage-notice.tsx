@@ -2,11 +2,23 @@ import type { Topology } from '@batonmq/admin';
 import { Link } from 'wouter';
 import { HelpLink } from '../components/help-link';
 import { Notice } from '../components/states';
-import { t } from '../i18n';
+import { t, type Text } from '../i18n';
+
+const CAUSES: readonly (readonly [sign: string, Text])[] = [
+  ['IN_SYNC_REPLICAS_NOT_ENOUGH', 'Too few replicas are in sync.'],
+  ['brokerPermission', 'Its brokerPermission forbids writes.'],
+  ['acknowledge no messages', 'Its slaves acknowledge no messages.'],
+];
+
+function explain(problem: string): string {
+  const known = CAUSES.find(([sign]) => problem.includes(sign));
+  return known ? t(known[1]) : t('Its answer: {problem}', { problem });
+}
 
 /** Shown on every page, because the name servers drop a dead replica group and its data disappears from all lists. */
 export function OutageNotice({ nameServers, groups }: Topology) {
   const vacant = groups.filter(({ sends }) => sends.kind === 'no-master').map(({ brokerName }) => brokerName);
+  const silent = groups.filter(({ sends }) => sends.kind === 'unknown').map(({ brokerName }) => brokerName);
   const rejecting = groups.flatMap(({ brokerName, sends }) =>
     sends.kind === 'rejected' ? { brokerName, ...sends } : [],
   );
@@ -23,13 +35,16 @@ export function OutageNotice({ nameServers, groups }: Topology) {
       {rejecting.map(({ brokerName, problem }) => (
         <Notice key={brokerName} tone="bad" title={t('The master of {name} rejects sends', { name: brokerName })}>
           <p>
-            {problem.includes('IN_SYNC_REPLICAS_NOT_ENOUGH')
-              ? t('Too few replicas are in sync.')
-              : t('Its answer: {problem}', { problem })}{' '}
-            <HelpLink section="failing-sends" />
+            {explain(problem)} <HelpLink section="failing-sends" />
           </p>
         </Notice>
       ))}
+      {silent.length > 0 && (
+        <Notice
+          tone="warning"
+          title={t('The console cannot tell whether {names} accepts sends', { names: silent.join(', ') })}
+        />
+      )}
       {nameServers.every(({ state }) => state !== 'up') && (
         <Notice tone="warning" title={t('No name server responds')}>
           <p>

@@ -17,7 +17,7 @@ const MAX_TOPICS_SHOWN = 10;
  * @returns the rate sampler, which the caller starts and stops
  */
 export function routeRuntimeInfo(
-  { requests, loadWaits, runtimeInfo, host, store, traffic, role, replication }: BrokerCore,
+  { requests, loadWaits, runtimeInfo, host, store, traffic, role, replication, config }: BrokerCore,
   paths: StorePaths,
 ): { start(): void; stop(): void } {
   const bootMs = host.clock.wallMs();
@@ -40,6 +40,7 @@ export function routeRuntimeInfo(
     batonmqFormatVersion: String(FORMAT_VERSION),
     batonmqStoreFormat: String(store.format.written),
     batonmqReplicaId: String(replication?.state().brokerControllerId ?? -1),
+    brokerPermission: String(config.brokerPermission),
     brokerActive: String(role.current === 'master'),
     startAcceptSendRequestTimeStamp: '0',
     bootTimestamp: String(bootMs),

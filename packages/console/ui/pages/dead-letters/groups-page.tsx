@@ -2,9 +2,9 @@ import { Link } from 'wouter';
 import { useApi } from '../../api';
 import { SearchBox, byName, useList } from '../../components/list';
 import { Page } from '../../components/page';
+import { Count } from '../../components/partial';
 import { Empty, Loaded } from '../../components/states';
 import { Table } from '../../components/table';
-import { formatNumber } from '../../format';
 import { t } from '../../i18n';
 import { links } from '../../links';
 
@@ -40,7 +40,7 @@ export function DeadLetterGroupsPage() {
                 },
                 {
                   header: t('Waiting'),
-                  cell: ({ name }) => formatNumber(byName(counts, name)?.count),
+                  cell: ({ name }) => <Count value={byName(counts, name)?.count} of={counts} />,
                   className: 'number',
                 },
               ]}

@@ -3,6 +3,7 @@ import { Link } from 'wouter';
 import { act, useApi, type OutputOf } from '../../api';
 import { Action, DeleteAction } from '../../components/action';
 import { Badge, Card, Page, Values } from '../../components/page';
+import { Count } from '../../components/partial';
 import { Empty, Loaded } from '../../components/states';
 import { Table } from '../../components/table';
 import { formatDuration, formatList, formatNumber, formatRate } from '../../format';
@@ -36,10 +37,10 @@ export function GroupPage({ name }: { name: string }) {
             <Values
               kind="stats"
               values={[
-                [t('Lag'), formatNumber(group.lag)],
-                [t('Lag in time'), formatDuration(group.lagMs)],
+                [t('Lag'), <Count value={group.lag} />],
+                [t('Lag in time'), formatDuration(group.unreachable.length > 0 ? undefined : group.lagMs)],
                 [t('Committed per second'), formatRate(group.committedTps)],
-                [t('Members'), formatNumber(group.members.length)],
+                [t('Members'), <Count value={group.members.length} />],
               ]}
             />
             <Queues {...group} />
@@ -86,10 +87,10 @@ function Actions({ name, group: { config, queues } }: { name: string; group: Gro
   );
 }
 
-function whyNoOffsets({ liteParent, connection, unreachable }: Group): string | undefined {
+function whyNoOffsets({ liteParent, connection }: Group): string {
   if (liteParent !== undefined) return t('The group reads the lite topics of {topic}.', { topic: liteParent });
   if (connection?.messageModel === 'BROADCASTING') return t('The members broadcast, and keep their own offsets.');
-  return unreachable.length > 0 ? undefined : t('The group has committed nothing yet, or it broadcasts.');
+  return t('The group has committed nothing yet, or it broadcasts.');
 }
 
 function Queues(group: Group) {

@@ -6,9 +6,10 @@ import { Action } from '../../components/action';
 import { Check } from '../../components/fields';
 import { SearchBox, byName, useList } from '../../components/list';
 import { Badge, Page } from '../../components/page';
+import { Count } from '../../components/partial';
 import { Empty, Loaded } from '../../components/states';
 import { Table } from '../../components/table';
-import { formatList, formatNumber } from '../../format';
+import { formatList } from '../../format';
 import { t } from '../../i18n';
 import { links } from '../../links';
 import { CreateGroupForm } from './group-forms';
@@ -62,10 +63,10 @@ export function GroupsPage() {
                 {
                   header: t('Members'),
                   isSecondary: true,
-                  cell: ({ name }) => formatNumber(byName(sizes, name)?.online),
+                  cell: ({ name }) => <Count value={byName(sizes, name)?.online} of={sizes} />,
                   className: 'number',
                 },
-                { header: t('Lag'), sort: 'lag', cell: ({ lag }) => formatNumber(lag), className: 'number' },
+                { header: t('Lag'), sort: 'lag', cell: ({ lag }) => <Count value={lag} />, className: 'number' },
                 { header: t('Topics'), isSecondary: true, cell: ({ topics }) => formatList(topics), className: 'wide' },
               ]}
             />

@@ -2,6 +2,7 @@ import { Link } from 'wouter';
 import { useApi, type OutputOf } from '../../api';
 import { SearchBox } from '../../components/list';
 import { Card, Page, Values } from '../../components/page';
+import { Count } from '../../components/partial';
 import { Empty, Loaded } from '../../components/states';
 import { Table } from '../../components/table';
 import { formatDuration, formatList, formatNumber, formatTime } from '../../format';
@@ -37,7 +38,7 @@ export function LiteTopicsPage() {
                 {
                   header: t('Lite topics'),
                   sort: 'count',
-                  cell: (row) => formatNumber(row.count),
+                  cell: (row) => <Count value={row.count} />,
                   className: 'number',
                 },
                 {
@@ -107,8 +108,8 @@ function LiteGroup({ parent, group }: { parent: string; group: string }) {
             <Values
               kind="stats"
               values={[
-                [t('Lag'), formatNumber(lag)],
-                [t('Consumers'), formatNumber(consumers)],
+                [t('Lag'), <Count value={lag} />],
+                [t('Consumers'), <Count value={consumers} />],
               ]}
             />
             <Table

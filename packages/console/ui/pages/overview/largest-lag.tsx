@@ -1,9 +1,10 @@
 import { Link } from 'wouter';
 import { useApi } from '../../api';
 import { Card } from '../../components/page';
+import { Count } from '../../components/partial';
 import { Empty, Loaded } from '../../components/states';
 import { Table } from '../../components/table';
-import { formatList, formatNumber } from '../../format';
+import { formatList } from '../../format';
 import { t } from '../../i18n';
 import { links } from '../../links';
 
@@ -26,7 +27,7 @@ export function LargestLag() {
                 cell: ({ name }) => <Link href={links.group(name)}>{name}</Link>,
               },
               { header: t('Topics'), isSecondary: true, cell: ({ topics }) => formatList(topics), className: 'wide' },
-              { header: t('Lag'), cell: ({ lag }) => formatNumber(lag), className: 'number' },
+              { header: t('Lag'), cell: ({ lag }) => <Count value={lag} />, className: 'number' },
             ]}
           />
         )}

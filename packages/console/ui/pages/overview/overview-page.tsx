@@ -2,6 +2,7 @@ import type { UseQueryResult } from '@tanstack/react-query';
 import { useApi, useSeesCluster, type OutputOf } from '../../api';
 import { Chart } from '../../components/chart';
 import { Card, Page, Values } from '../../components/page';
+import { formatCount } from '../../components/partial';
 import { Loaded } from '../../components/states';
 import { formatDuration, formatNumber, formatRate } from '../../format';
 import { t } from '../../i18n';
@@ -27,7 +28,7 @@ export function OverviewPage() {
 const currentOf = <T,>({ data, isError }: UseQueryResult<T>): T | undefined => (isError ? undefined : data);
 
 const totalOf = (list: { total: number; unreachable: readonly string[] } | undefined): string =>
-  (list?.unreachable.length ? '≥ ' : '') + formatNumber(list?.total);
+  formatCount(list?.total, Boolean(list?.unreachable.length));
 
 function Totals() {
   const seesCluster = useSeesCluster();

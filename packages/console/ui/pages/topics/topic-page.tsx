@@ -4,6 +4,7 @@ import { act, useApi, type OutputOf } from '../../api';
 import { Action, DeleteAction } from '../../components/action';
 import { Chart } from '../../components/chart';
 import { Badge, Card, Page, Values } from '../../components/page';
+import { Count, formatCount } from '../../components/partial';
 import { Empty, Loaded } from '../../components/states';
 import { Table } from '../../components/table';
 import { formatNumber, formatRate, formatTime } from '../../format';
@@ -15,8 +16,8 @@ import { EditTopicForm, permissionOf } from './topic-forms';
 
 type Topic = OutputOf<'topic'>;
 
-const delayedText = ({ delayed, configs }: Topic): string =>
-  configs.length === 0 ? formatNumber(undefined) : (delayed.isComplete ? '' : '≥ ') + formatNumber(delayed.count);
+const delayedText = ({ delayed, configs, unreachable }: Topic): string =>
+  formatCount(configs[0] && delayed.count, !delayed.isComplete || unreachable.length > 0);
 
 export function TopicPage({ name }: { name: string }) {
   const query = useApi('topic', { name });
@@ -33,10 +34,10 @@ export function TopicPage({ name }: { name: string }) {
             <Values
               kind="stats"
               values={[
-                [t('Messages'), formatNumber(topic.messages)],
+                [t('Messages'), <Count value={topic.messages} />],
                 [t('Delayed messages'), delayedText(topic)],
                 [t('Produced per second, last minute'), formatRate(topic.putTps)],
-                [t('Queues'), formatNumber(topic.configs[0] && topic.queues.length)],
+                [t('Queues'), <Count value={topic.configs[0] && topic.queues.length} />],
                 [t('Message type'), topic.messageType ?? '–'],
               ]}
             />
@@ -177,10 +178,10 @@ function Consumers({ groups, groupCount }: Topic) {
           {
             header: t('Online consumers'),
             isSecondary: true,
-            cell: ({ online }) => formatNumber(online),
+            cell: ({ online }) => <Count value={online} />,
             className: 'number',
           },
-          { header: t('Lag'), cell: ({ lag }) => formatNumber(lag), className: 'number' },
+          { header: t('Lag'), cell: ({ lag }) => <Count value={lag} />, className: 'number' },
         ]}
       />
     </Card>

@@ -5,9 +5,10 @@ import { Action } from '../../components/action';
 import { Select } from '../../components/fields';
 import { SearchBox, byName, useList } from '../../components/list';
 import { Badge, Page } from '../../components/page';
+import { Count } from '../../components/partial';
 import { Empty, Loaded } from '../../components/states';
 import { Table } from '../../components/table';
-import { formatList, formatNumber, formatRate } from '../../format';
+import { formatList, formatRate } from '../../format';
 import { t } from '../../i18n';
 import { links, oneOf } from '../../links';
 import { CreateTopicForm, permissionOf } from './topic-forms';
@@ -69,13 +70,13 @@ export function TopicsPage() {
                   header: t('Queues'),
                   isSecondary: true,
                   sort: 'queues',
-                  cell: ({ queues }) => formatNumber(queues),
+                  cell: ({ queues }) => <Count value={queues} />,
                   className: 'number',
                 },
                 {
                   header: t('Messages'),
                   sort: 'messages',
-                  cell: ({ name, messages }) => formatNumber(messages ?? byName(loads, name)?.messages),
+                  cell: ({ name, messages }) => <Count value={messages ?? byName(loads, name)?.messages} />,
                   className: 'number',
                 },
                 {
@@ -87,7 +88,7 @@ export function TopicsPage() {
                 {
                   header: t('Lag'),
                   sort: 'lag',
-                  cell: ({ name, lag }) => formatNumber(lag ?? byName(loads, name)?.lag),
+                  cell: ({ name, lag }) => <Count value={lag ?? byName(loads, name)?.lag} />,
                   className: 'number',
                 },
                 { header: t('Permission'), isSecondary: true, cell: ({ perm }) => permissionOf(perm) },

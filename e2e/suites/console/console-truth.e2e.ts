@@ -145,6 +145,7 @@ interopSuite('the console tells the truth', ['chromium', 'jdk', 'maven'], () => 
       const ids = await idsByAddress();
       await cluster.controller.kill();
       await tab.sees('The controllers did not report the replica groups');
+      await tab.sees('No controller responds');
       await showsServing();
       expect(await idsByAddress()).toEqual(ids);
 

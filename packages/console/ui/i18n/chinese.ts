@@ -132,6 +132,9 @@ export const chinese = {
   Controllers: 'Controller',
   'Controllers on etcd': 'Controller（基于 etcd）',
   'Controllers that cannot use their store': '无法使用存储的 Controller',
+  'No controller responds': '所有 Controller 均无响应',
+  'No failover is possible, and a replica group that is down may be missing from lists and counts.':
+    '此时无法自动切换，列表和计数中可能缺少已宕机的副本组。',
   'No controller was found': '未找到 Controller',
   'Without controllers, brokers do not fail over.': '没有 Controller 时，Broker 不会自动切换。',
   'The controllers did not report the replica groups': 'Controller 未返回副本组信息',

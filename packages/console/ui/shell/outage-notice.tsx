@@ -16,7 +16,7 @@ function explain(problem: string): string {
 }
 
 /** Shown on every page, because the name servers drop a dead replica group and its data disappears from all lists. */
-export function OutageNotice({ nameServers, groups }: Topology) {
+export function OutageNotice({ nameServers, controllers, groups }: Topology) {
   const vacant = groups.filter(({ sends }) => sends.kind === 'no-master').map(({ brokerName }) => brokerName);
   const silent = groups.filter(({ sends }) => sends.kind === 'unknown').map(({ brokerName }) => brokerName);
   const rejecting = groups.flatMap(({ brokerName, sends }) =>
@@ -44,6 +44,11 @@ export function OutageNotice({ nameServers, groups }: Topology) {
           tone="warning"
           title={t('The console cannot tell whether {names} accepts sends', { names: silent.join(', ') })}
         />
+      )}
+      {controllers.length > 0 && controllers.every(({ state }) => state !== 'up') && (
+        <Notice tone="warning" title={t('No controller responds')}>
+          <p>{t('No failover is possible, and a replica group that is down may be missing from lists and counts.')}</p>
+        </Notice>
       )}
       {nameServers.every(({ state }) => state !== 'up') && (
         <Notice tone="warning" title={t('No name server responds')}>

@@ -51,7 +51,10 @@ export class OutageWatch {
   private async judge(group: string): Promise<void> {
     const { environment, machine } = this;
     const findings = await machine.doctor();
-    const isReported = findings.some(({ severity, what }) => severity === 'critical' && what.includes(group));
+    // Without name servers, a client finds the master of no group, and `doctor` cannot tell which ones still serve.
+    const isReported = findings.some(
+      ({ severity, kind, what }) => severity === 'critical' && (what.includes(group) || kind === 'name-servers-down'),
+    );
     // The outage may have ended while `doctor` ran. The first send after it can still meet a broken connection.
     if (!isReported && !(await machine.send(group)) && !(await machine.send(group))) {
       environment.fail(`silent outage: ${group} acknowledges no sends, but doctor reports ${summaryOf(findings)}`);

@@ -1,8 +1,12 @@
 import {
-  getCoreRowModel,
-  getPaginationRowModel,
-  getSortedRowModel,
-  useReactTable,
+  createPaginatedRowModel,
+  createSortedRowModel,
+  rowPaginationFeature,
+  rowSortingFeature,
+  sortFn_alphanumeric,
+  sortFn_text,
+  tableFeatures,
+  useTable,
   type ColumnDef,
   type ColumnSort,
 } from '@tanstack/react-table';
@@ -45,21 +49,28 @@ interface TableProps<Row> {
 
 const PAGE_SIZE = 50;
 const SORT_STATES = { asc: ['ascending', ArrowUp], desc: ['descending', ArrowDown] } as const;
+const FEATURES = tableFeatures({
+  rowSortingFeature,
+  rowPaginationFeature,
+  sortedRowModel: createSortedRowModel(),
+  paginatedRowModel: createPaginatedRowModel(),
+  sortFns: { alphanumeric: sortFn_alphanumeric, text: sortFn_text },
+});
 
-export function Table<Row>({ label, rows, columns, rowKey, empty, paging, isStacked }: TableProps<Row>) {
-  const table = useReactTable({
-    data: rows as Row[],
-    columns: columns.map(({ sort }, at): ColumnDef<Row> => (sort ? { accessorKey: sort } : { id: String(at) })),
+export function Table<Row extends object>({ label, rows, columns, rowKey, empty, paging, isStacked }: TableProps<Row>) {
+  const table = useTable({
+    features: FEATURES,
+    data: rows,
+    columns: columns.map(({ sort }, at): ColumnDef<typeof FEATURES, Row> =>
+      sort ? { accessorKey: sort } : { id: String(at) },
+    ),
     getRowId: rowKey,
-    getCoreRowModel: getCoreRowModel(),
-    getSortedRowModel: getSortedRowModel(),
-    getPaginationRowModel: getPaginationRowModel(),
-    initialState: { pagination: { pageSize: PAGE_SIZE } },
+    initialState: { pagination: { pageIndex: 0, pageSize: PAGE_SIZE } },
     autoResetPageIndex: false,
     ...(paging && { manualSorting: true, manualPagination: true, state: { sorting: [paging.sorting] } }),
     enableSortingRemoval: false,
   });
-  const { pageIndex } = table.getState().pagination;
+  const { pageIndex } = table.state.pagination;
   const lastPage = Math.max(0, Math.ceil(rows.length / PAGE_SIZE) - 1);
   // A search or a deletion can remove the page that is shown.
   useLayoutEffect(() => {

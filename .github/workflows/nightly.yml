@@ -32,7 +32,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: ${{ matrix.command }}
   # `verify` uses Ubuntu's etcd, which is 3.4.
@@ -49,7 +49,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          node-version: 24
+          node-version: 26
       - name: Install etcd
         run: |
           gh release download "$ETCD" --repo etcd-io/etcd --pattern '*-linux-amd64.tar.gz' --output - | tar -xz -C "$RUNNER_TEMP"

@@ -21,7 +21,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          node-version: 24
+          node-version: 26
           # A test job could write to the cache.
           package-manager-cache: false
       - name: Check that the tag matches the version
@@ -60,10 +60,10 @@ jobs:
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
         with:
           persist-credentials: false
-      # Trusted publishing needs npm 11.5.1, which Node.js 24 includes.
+      # Trusted publishing needs npm 11.5.1, which Node.js 26 includes.
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       # Any job of this run can upload another artifact of the same name, but that one has another id.
       - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
@@ -110,7 +110,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - run: npm ci --ignore-scripts
       - run: BATONMQ_SITE_BASE="/${GITHUB_REPOSITORY#*/}/" npx nx docs-build tools

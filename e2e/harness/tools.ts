@@ -33,7 +33,7 @@ const PROBES: Record<
   Exclude<Tool, 'kubernetes'>,
   { readonly command: string; readonly args: readonly string[]; readonly wanted: string }
 > = {
-  jdk: { command: 'javac', args: ['-version'], wanted: 'JDK (javac)' },
+  jdk: { command: 'javac', args: ['--release', '25', '--version'], wanted: 'JDK 25 or later (javac)' },
   maven: { command: 'mvn', args: ['-v'], wanted: 'Maven (mvn)' },
   python: { command: 'python3', args: ['-m', 'venv', '-h'], wanted: 'Python 3 with venv (python3)' },
   prometheus: { command: 'prometheus', args: ['--version'], wanted: 'Prometheus (prometheus)' },

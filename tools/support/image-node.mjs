@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 
 /** A release of the Node.js version in deploy/docker/Dockerfile. It is exact, so that a run can be repeated. */
-export const IMAGE_NODE_VERSION = '24.24.0';
+export const IMAGE_NODE_VERSION = '26.15.1';
 
 /**
  * Returns if this process has the image's major version of Node.js. Otherwise, fetches that version from the npm

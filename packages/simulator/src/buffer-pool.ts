@@ -1,4 +1,4 @@
-/** The default of Node.js 24, which the container image uses. That of Node.js 20 is 8 KiB. */
+/** The default of Node.js 24 and 26. That of Node.js 20 is 8 KiB. */
 const POOL_BYTES = 64 << 10;
 
 /**

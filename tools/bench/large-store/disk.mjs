@@ -14,7 +14,14 @@ const MESSAGES_PER_TICK = 1000;
 /** Compiles slow-disk.c. @returns the value for LD_PRELOAD */
 export function slowDiskLibrary(directory) {
   const library = join(directory, 'slow-disk.so');
-  execFileSync('gcc', ['-shared', '-fPIC', '-o', library, fileURLToPath(new URL('slow-disk.c', import.meta.url))]);
+  execFileSync('gcc', [
+    '-std=c23',
+    '-shared',
+    '-fPIC',
+    '-o',
+    library,
+    fileURLToPath(new URL('slow-disk.c', import.meta.url)),
+  ]);
   return library;
 }
 

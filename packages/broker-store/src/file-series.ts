@@ -248,9 +248,23 @@ export class FileSeries {
     try {
       return this.open.get(this.path(start));
     } catch (error) {
-      if (codeOf(error) !== 'FILE_NOT_FOUND' || !this.recreate(start)) throw error;
+      this.recreateAfter(error, start);
       return this.open.get(this.path(start));
     }
+  }
+
+  /** Opens the file by its name, and so notices a deletion that a cached handle would hide. */
+  private reopen(start: number): OpenFile {
+    try {
+      return this.files.open(this.path(start), 'write');
+    } catch (error) {
+      this.recreateAfter(error, start);
+      return this.files.open(this.path(start), 'write');
+    }
+  }
+
+  private recreateAfter(error: unknown, start: number): void {
+    if (codeOf(error) !== 'FILE_NOT_FOUND' || !this.recreate(start)) throw error;
   }
 
   /**
@@ -400,8 +414,7 @@ export class FileSeries {
   /** @throws HostError */
   async syncFile(start: number): Promise<void> {
     if (!this.has(start)) return;
-    if (this.files.stat(this.path(start)) === undefined) this.recreate(start);
-    const file = this.files.open(this.path(start), 'write');
+    const file = this.reopen(start);
     try {
       await file.datasync();
     } finally {

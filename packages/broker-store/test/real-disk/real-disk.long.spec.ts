@@ -82,7 +82,8 @@ describe('a real file system', () => {
     (flush) => {
       const store = join(tempRoot(), 'store');
       mkdirSync(store);
-      const fills = ['fill 50 1000', 'queued', 'inflate', 'fill 500 1000'];
+      // The larger records use up the log's allocated blocks before the queue needs another file.
+      const fills = ['fill 50 1000', 'queued', 'inflate', 'fill 500 20000'];
       const first = [...fills, 'rejected', 'put no', 'read', 'deflate', 'writable'];
       const inner = `mount -t tmpfs -o size=2m none "$0" && "$@" <&0; rm -f "$0/balloon"; printf 'read\nstop\n' | "$@"`;
       const script = ['-Urm', 'sh', '-c', inner, store, ...node(store, flush)];

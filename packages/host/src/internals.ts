@@ -57,6 +57,7 @@ export {
   type WaitingSteps,
 } from './task-scheduler';
 export { TimeSlice } from './time-slice';
+export { allocatedBytes } from './allocated-bytes';
 export { unshared } from './unshared';
 export { diskProbe } from './watchdog/disk-probe';
 export { WatchdogLoop, TICK_MS } from './watchdog/watchdog-loop';

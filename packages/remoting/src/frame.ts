@@ -1,3 +1,4 @@
+import { allocatedBytes } from '@batonmq/host/internals';
 import { binaryHeader, readBinaryHeader } from './binary-header';
 import { withChunkedBody } from './chunked-body';
 import {
@@ -164,9 +165,9 @@ const MAX_BACKING_FACTOR = 4;
 
 /** The size of the buffers that a body is sliced from. */
 function backingBytes(body: Buffer | readonly Buffer[] = []): number {
-  if (Buffer.isBuffer(body)) return body.buffer.byteLength;
+  if (Buffer.isBuffer(body)) return allocatedBytes(body);
   return body.reduce(
-    (sum, { buffer }, at) => sum + (at > 0 && buffer === body[at - 1]?.buffer ? 0 : buffer.byteLength),
+    (sum, part, at) => sum + (at > 0 && part.buffer === body[at - 1]?.buffer ? 0 : allocatedBytes(part)),
     0,
   );
 }

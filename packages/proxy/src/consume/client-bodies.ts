@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import type { Steps } from '@batonmq/host/internals';
+import { allocatedBytes, type Steps } from '@batonmq/host/internals';
 import { DecompressionQueue, decompressInSteps, type ReceivedMessage } from '@batonmq/message';
 import { clientMemoryOf } from '@batonmq/remoting/internals';
 import { userOf, type Call } from '../call';
@@ -56,7 +56,7 @@ export class ClientBodies {
     // filtered out.
     const user = userOf(call);
     const owner = user === undefined ? first.topic : `user ${user}`;
-    const heldBytes = Math.max(bytes, first.body.buffer.byteLength);
+    const heldBytes = Math.max(bytes, allocatedBytes(first.body));
     const reservation = clientMemoryOf(this.host).requests.payer(user).reserve(heldBytes);
     return this.queue.run(owner, heldBytes, this.decompress(messages, call)).finally(() => reservation.release());
   }

@@ -43,7 +43,7 @@ describe('a push consumer, which handles the messages of one response in sequenc
     return { ...fixture, push };
   }
 
-  it('gets one lite topic per response', async () => {
+  it('gets one lite topic per response while few have messages', async () => {
     const { push } = await withBacklog();
     const responses = [];
     for (const attemptId of NAMES) responses.push(await push(attemptId));

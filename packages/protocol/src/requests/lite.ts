@@ -35,7 +35,7 @@ export const PopLiteMessage = defineRequest({
     attemptId: optional(text()),
     /** BatonMQ extension: the caller has the client's subscriptions, and sends them on `needsSubscriptions`. */
     hasSubscriptions: sentAs('batonHasSubscriptions', optional(flag(false))),
-    /** BatonMQ extension: all messages of the response belong to the same lite topic. */
+    /** BatonMQ extension: the response has one lite topic, and more only if many wait or an attempt is repeated. */
     wantsOneLiteTopic: sentAs('batonWantsOneLiteTopic', optional(flag(false))),
   },
   response: {

@@ -39,7 +39,7 @@ export const litePopper = ({ host, brokers, routes, liteConsumers }: Deps): Popp
       invisibleTime: invisibleMs,
       attemptId,
       // Push consumers handle the messages of one response in sequence, with all retries of each, and different
-      // responses concurrently. A lite topic would therefore wait for those before it in the same response.
+      // responses concurrently. A lite topic therefore waits for those before it in the same response.
       wantsOneLiteTopic: isPush,
     };
     const pop = (hasSubscriptions: boolean) =>

@@ -3,6 +3,7 @@ import { ChurnMap, ChurnSet } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import type { Peer } from '@batonmq/remoting';
 import type { Payer, Reservation } from '@batonmq/remoting/internals';
+import type { Cursor } from '../cursors/cursor';
 import type { BoundGroup } from '../topics/catalog';
 import { Inbox } from './inbox';
 import type { WildcardScan } from './wildcard-scan';
@@ -20,8 +21,8 @@ export interface LiteClient {
   isComplete: boolean;
   /** The ids of its latest pops, oldest first. */
   readonly attemptIds: string[];
-  /** The latest batch that this master has given it. */
-  latestBatch: { readonly liteTopic: string; readonly attemptId: string | undefined } | undefined;
+  /** The id of its first pop at this master. Only that one can repeat a pop that an earlier master has served. */
+  firstAttemptId: string | undefined;
   /** The sender of its first request, who is charged for the client and its subscriptions. */
   readonly payer: Payer;
   reservation: Reservation;
@@ -41,18 +42,6 @@ export function reserveSubscriptions(client: LiteClient, added: number): void {
 }
 
 const MAX_ATTEMPT_IDS = 16;
-
-/**
- * Records the attempt id of a pop. If the client has sent a newer one since, this is a delayed copy of a request whose
- * messages it has received, and must not take them again.
- * @returns undefined for such a copy
- */
-export function currentAttempt({ attemptIds }: LiteClient, attemptId: string | undefined): string | undefined {
-  if (attemptId === undefined || attemptId === attemptIds.at(-1)) return attemptId;
-  if (attemptIds.includes(attemptId)) return undefined;
-  if (attemptIds.push(attemptId) > MAX_ATTEMPT_IDS) attemptIds.shift();
-  return attemptId;
-}
 
 /** Counts over all groups, for the broker's limits. */
 export interface Totals {
@@ -79,6 +68,7 @@ export class GroupSession {
     { readonly cancel: Cancel; readonly attemptId: string | undefined }
   >();
   private readonly byAttempt = new ChurnMap<string, Set<string>>();
+  private readonly firstAttemptIds = new ChurnSet<string>();
   private readonly sharedInbox: Inbox | undefined;
   private cancelResume: Cancel | undefined;
 
@@ -111,7 +101,7 @@ export class GroupSession {
       seenMs,
       isComplete: this.group.isWildcard,
       attemptIds: [],
-      latestBatch: undefined,
+      firstAttemptId: undefined,
       payer,
       reservation: payer.reserve(CLIENT_BYTES),
     };
@@ -124,6 +114,7 @@ export class GroupSession {
   leave(client: LiteClient): void {
     for (const liteTopic of client.liteTopics) this.unsubscribe(client, liteTopic);
     this.clients.delete(client.id);
+    if (client.firstAttemptId !== undefined) this.firstAttemptIds.delete(client.firstAttemptId);
     client.reservation.release();
     this.totals.clients -= 1;
     if (client.inbox !== this.sharedInbox) client.inbox.close();
@@ -135,6 +126,30 @@ export class GroupSession {
     this.sharedInbox?.close();
     this.cancelResume?.();
     this.scan?.close();
+  }
+
+  /**
+   * Records the attempt id of a pop. If the client has sent a newer one since, this is a delayed copy of a request whose
+   * messages it has received, and must not take them again.
+   * @returns undefined for such a copy
+   */
+  currentAttempt(client: LiteClient, attemptId: string | undefined): string | undefined {
+    const { attemptIds } = client;
+    if (attemptId === undefined || attemptId === attemptIds.at(-1)) return attemptId;
+    if (attemptIds.includes(attemptId)) return undefined;
+    if (attemptIds.push(attemptId) > MAX_ATTEMPT_IDS) attemptIds.shift();
+    client.firstAttemptId ??= attemptId;
+    this.firstAttemptIds.add(client.firstAttemptId);
+    return attemptId;
+  }
+
+  /**
+   * Whether an earlier master has given the batch in flight to a pop that was then repeated here. Any pop may take it:
+   * a new master can find it long after it has answered the repetition.
+   */
+  wasLostInFailover({ attemptId, countdown }: Cursor): boolean {
+    const isInherited = countdown.startedMs === undefined;
+    return isInherited && attemptId !== undefined && this.firstAttemptIds.has(attemptId);
   }
 
   /** Retries a paused scan later: nothing reports that another group has released memory. */
@@ -158,7 +173,7 @@ export class GroupSession {
     if (!client.liteTopics.delete(liteTopic)) return;
     this.totals.subscriptions -= 1;
     reserveSubscriptions(client, 0);
-    client.inbox.candidates.delete(liteTopic);
+    client.inbox.delete(liteTopic);
     const others = this.subscribers.get(liteTopic);
     others?.delete(client);
     if (others?.size !== 0) return;
@@ -191,6 +206,8 @@ export class GroupSession {
   /** Ignores new messages of a lite topic until `recheck`, which is called after `forMs` at the latest. */
   block(liteTopic: string, forMs: number, attemptId?: string): void {
     this.unblock(liteTopic);
+    // It no longer waits, so it must not count towards a burst for its other subscribers.
+    for (const { inbox } of this.subscribersOf(liteTopic)) inbox.waiting.delete(liteTopic);
     this.blocked.set(liteTopic, { cancel: this.host.timers.after(forMs, () => this.recheck(liteTopic)), attemptId });
     if (attemptId !== undefined) {
       this.byAttempt.set(attemptId, (this.byAttempt.get(attemptId) ?? new ChurnSet<string>()).add(liteTopic));

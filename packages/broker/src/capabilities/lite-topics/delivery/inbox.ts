@@ -14,9 +14,12 @@ export interface Waiter {
 
 /**
  * The lite topics that may have work for a consumer, and its suspended requests. An entry is only a reason to look at
- * the cursor, so a superfluous one is harmless. It is removed only by looking.
+ * the cursor, so a superfluous one is harmless. It is removed only when some consumer has looked.
  */
 export class Inbox {
+  /** Those that had a batch to deliver when a pop looked, and still wait for it. They are older than the candidates. */
+  readonly waiting = new ChurnSet<string>();
+  /** All others. */
   readonly candidates = new ChurnSet<string>();
   /** By attempt id, or by an object of the request. */
   readonly waiters = new Map<unknown, Waiter>();
@@ -24,9 +27,29 @@ export class Inbox {
 
   constructor(private readonly timers: Pick<Timers, 'after'>) {}
 
+  get isEmpty(): boolean {
+    return this.waiting.size === 0 && this.candidates.size === 0;
+  }
+
+  /** Oldest first. */
+  *[Symbol.iterator](): Iterator<string> {
+    yield* this.waiting;
+    yield* this.candidates;
+  }
+
   add(liteTopic: string): void {
-    this.candidates.add(liteTopic);
+    if (!this.waiting.has(liteTopic)) this.candidates.add(liteTopic);
     this.wake();
+  }
+
+  /** Records that a candidate has a batch to deliver. */
+  confirm(liteTopic: string): void {
+    this.candidates.delete(liteTopic);
+    this.waiting.add(liteTopic);
+  }
+
+  delete(liteTopic: string): void {
+    if (!this.waiting.delete(liteTopic)) this.candidates.delete(liteTopic);
   }
 
   /** Retries the suspended requests in the next tick, so that the messages of one tick are delivered together. */

@@ -10,9 +10,9 @@ import {
   type Response,
 } from '@batonmq/remoting';
 import { entryBytes, type Reservation } from '@batonmq/remoting/internals';
-import { currentAttempt } from '../delivery/group-session';
+import type { PopCall } from '../delivery/batch-finder';
 import { MAX_ID_LENGTH } from '../delivery/master-state';
-import { Popper, type PopCall, type Popped } from '../delivery/popper';
+import { Popper, type Popped } from '../delivery/popper';
 import type { LiteService } from '../lite-service';
 import { invalid } from '../topics/catalog';
 
@@ -73,7 +73,8 @@ export class PopRequests {
       throw invalid(`attemptId is longer than ${MAX_ID_LENGTH} characters`);
     }
 
-    const attemptId = currentAttempt(this.consumer(header, request, peer).client, header.attemptId || undefined);
+    const { session, client } = this.consumer(header, request, peer);
+    const attemptId = session.currentAttempt(client, header.attemptId || undefined);
     const attempt = (call: PopCall): boolean => {
       if (header.hasSubscriptions && !call.client.isComplete) {
         peer.respond(request, NEEDS_SUBSCRIPTIONS);
@@ -146,10 +147,9 @@ export class PopRequests {
     const { core, settings } = this.service;
     if (waitMs < -MAX_OVERDUE_MS) return poll.empty;
     const call = poll.call();
-    const { session, client, attemptId } = call;
+    const { client, attemptId } = call;
     // The caller has given up the earlier request with this id, and has not received its messages.
     client.inbox.waiters.get(attemptId)?.end();
-    for (const liteTopic of session.blockedBy(attemptId)) session.recheck(liteTopic);
     if (poll.attempt(call)) return undefined;
     if (waitMs <= EARLY_MS) return poll.empty;
     const payer = core.budgets.payerOf(poll.request);

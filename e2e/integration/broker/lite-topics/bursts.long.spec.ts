@@ -48,7 +48,7 @@ describe('a response to a push consumer', () => {
   it.each([
     ['subscriptions', {}],
     ['a wildcard group', WILDCARD],
-  ])('has one lite topic for every 32 that wait, with %s', async (_, attributes) => {
+  ])('has one lite topic for every 16 that wait, with %s', async (_, attributes) => {
     const names = numbers(100);
     const { join, burst } = await consumersOf(names, attributes);
     const { drain } = await join('c');
@@ -56,11 +56,11 @@ describe('a response to a push consumer', () => {
 
     const responses = await drain();
     expect(namesIn(responses.flat())).toEqual(names.toSorted());
-    expect(Math.max(...sizesOf(responses))).toBeGreaterThanOrEqual(3);
-    expect(responses.length).toBeLessThan(64);
+    expect(Math.max(...sizesOf(responses))).toBe(7);
+    expect(responses.length).toBeLessThan(45);
     let waiting = names.length;
     for (const { length } of responses) {
-      expect(length).toBeLessThanOrEqual(Math.ceil(waiting / 32));
+      expect(length).toBeLessThanOrEqual(Math.ceil(waiting / 16));
       waiting -= length;
     }
   });
@@ -68,9 +68,9 @@ describe('a response to a push consumer', () => {
   it.each(['the same master', 'the next master'])('does not count idle subscriptions, at %s', async (at) => {
     const { join, burst, failover } = await consumersOf(numbers(1000));
     const { drain } = await join('c');
-    await burst(numbers(32));
+    await burst(numbers(16));
     if (at === 'the next master') await failover();
-    expect(sizesOf(await drain())).toEqual(Array(32).fill(1));
+    expect(sizesOf(await drain())).toEqual(Array(16).fill(1));
   });
 
   it('does not count lite topics that have just been finished', async () => {

@@ -13,10 +13,10 @@ const LOADED_AT_ONCE = 16;
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 /**
  * A push consumer handles the lite topics of one response in sequence, but a response for each is too slow for a
- * burst. So it gets one for every so many that wait. Those that are left then still make up more responses than
- * Java's client has threads, which is 20.
+ * burst. So it gets one for every so many that wait, which still gives work to most of the 20 threads of Java's
+ * client. With 32, a burst of 2,000 would take 159 responses instead of 110.
  */
-const WAITING_PER_LITE_TOPIC = 32;
+const WAITING_PER_LITE_TOPIC = 16;
 /** A lite topic that could not be read, or whose cursor could not be written, is tried again after this time. */
 export const RETRY_MS = 500;
 

@@ -41,4 +41,5 @@ export { InheritedInFlight } from './capabilities/pop/in-flight/inherited-in-fli
 export { ReviveTracker } from './capabilities/pop/revive/revive-tracker';
 export { Cursors } from './capabilities/lite-topics/cursors/cursors';
 export { GroupSession } from './capabilities/lite-topics/delivery/group-session';
+export { Inbox } from './capabilities/lite-topics/delivery/inbox';
 export { DeletionLog } from './capabilities/lite-topics/topics/deletion-log';

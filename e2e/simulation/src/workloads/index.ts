@@ -5,6 +5,7 @@ import { fifoPop } from './fifo-pop';
 import { filters } from './filters';
 import { groups } from './groups';
 import { hostileTenant } from './hostile-tenant';
+import { liteBursts } from './lite-bursts';
 import { liteExclusive, liteExpiry, liteTopics } from './lite-topics';
 import { offsetResets } from './offset-resets';
 import { pop, priorities } from './pop';
@@ -37,6 +38,7 @@ export const workloads: readonly Workload[] = [
   fifoPop,
   priorities,
   liteTopics,
+  liteBursts,
   liteExclusive,
   liteExpiry,
   filters,

@@ -3,6 +3,7 @@ import {
   Cursors,
   DeletionLog,
   GroupSession,
+  Inbox,
   OutcomeSearch,
   ensureTopic,
   type BrokerCore,
@@ -37,7 +38,7 @@ const skipTransfers = (pattern: RegExp) => (core: BrokerCore) => {
   admission.transfers = admission.transfers.filter(({ name }) => !pattern.test(name));
 };
 
-const { arrived, recheck } = GroupSession.prototype;
+const { arrived, blockedBy, recheck } = GroupSession.prototype;
 const { set: setCursor } = Cursors.prototype;
 
 /** Bugs that BatonMQ or RocketMQ once had. */
@@ -184,6 +185,27 @@ const mutants: readonly Mutant<BrokerCore>[] = [
       });
     },
     detectedBy: /^lite: .* never received confirmed message/,
+  },
+  {
+    name: 'the repetition of a lost response has only one of its lite topics',
+    script: { workloads: ['lite-bursts'], rounds: [round(2000)] },
+    mutate: () => {
+      jest.spyOn(GroupSession.prototype, 'blockedBy').mockImplementation(function (this: GroupSession, attemptId) {
+        return blockedBy.call(this, attemptId).slice(-1);
+      });
+    },
+    detectedBy: /^lite-bursts: the repetition of a lost response lacks/,
+  },
+  {
+    name: 'lite topics without messages count towards a burst',
+    script: { workloads: ['lite-bursts'], rounds: [round(2000)] },
+    mutate: () => {
+      jest.spyOn(Inbox.prototype, 'add').mockImplementation(function (this: Inbox, liteTopic) {
+        this.confirm(liteTopic);
+        this.wake();
+      });
+    },
+    detectedBy: /^lite-bursts: a response has \d+ lite topics, although/,
   },
   {
     name: 'the expiry of a lite topic is not replicated',

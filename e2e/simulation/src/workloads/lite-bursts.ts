@@ -73,7 +73,8 @@ class PushConsumer {
     const reply = await this.pop();
     const repeated = liteTopicsIn(reply);
     const missing = [...liteTopicsIn(lost)].filter((name) => !repeated.has(name));
-    if (missing.length > 0 && !context.disruptions.since(0)) {
+    // A response ends before a lite topic that must be loaded, and the broker releases the rest.
+    if (missing.length > 0 && !context.disruptions.since(0) && !context.has('cold-store')) {
       context.fail(`the repetition of a lost response lacks ${missing.join()}`);
     }
     return reply;

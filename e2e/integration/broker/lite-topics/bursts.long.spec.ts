@@ -56,7 +56,8 @@ describe('a response to a push consumer', () => {
 
     const responses = await drain();
     expect(namesIn(responses.flat())).toEqual(names.toSorted());
-    expect(Math.max(...sizesOf(responses))).toBe(7);
+    // The first pop of a wildcard group finds only the lite topics of one queue.
+    expect(Math.max(...sizesOf(responses))).toBe(attributes === WILDCARD ? 6 : 7);
     expect(responses.length).toBeLessThan(45);
     let waiting = names.length;
     for (const { length } of responses) {

@@ -129,8 +129,8 @@ export class GroupSession {
   }
 
   /**
-   * Records the attempt id of a pop. If the client has sent a newer one since, this is a delayed copy of a request whose
-   * messages it has received, and must not take them again.
+   * Records the attempt id of a pop. If the client has sent a newer one since, this is a delayed copy of a request
+   * whose messages it has received, and must not take them again.
    * @returns undefined for such a copy
    */
   currentAttempt(client: LiteClient, attemptId: string | undefined): string | undefined {

@@ -15,10 +15,11 @@
 import { CLIENT, javaClientLoad, ownProducerLoad } from './loads/clients.mjs';
 import { QUEUES } from './loads/closed-loop.mjs';
 import { timerLoad, transactionLoad } from './loads/deferred.mjs';
+import { liteLoad } from './loads/lite-topics.mjs';
 import { liveLoad, pacedLiveLoad } from './loads/live.mjs';
 import { sweepLoad } from './loads/open-loop.mjs';
 import { peerReadLoad, peerSendLoad } from './loads/peers.mjs';
-import { popLoad, pullLoad, sendLoad } from './loads/remoting.mjs';
+import { popLoad, pullLoad, sendLoad, sqlPullLoad } from './loads/remoting.mjs';
 import * as scenarios from './loads/scenarios.mjs';
 
 /** The least warm-up of a JVM for each code path, when a cluster first uses it. */
@@ -27,6 +28,7 @@ export const COLD_SECONDS = {
   batch: 6,
   innerBatch: 6,
   pull: 12,
+  sql: 6,
   longPoll: 18,
   pop: 15,
   timer: 9,
@@ -36,6 +38,7 @@ export const COLD_SECONDS = {
   push: 12,
   grpcSend: 36,
   grpcReceive: 24,
+  lite: 12,
 };
 
 const KB = 1024;
@@ -112,6 +115,15 @@ const configuration = (id, title, options, rows) => ({
 
 /** With a lower minimum, a slow replica could drop out, and sends would be measured with two. */
 const THREE = { replicas: 3, minInSync: 3 };
+
+/** RocketMQ needs these for lite topics. They slow down its other sends, so no other row has them. */
+const LITE_PROPERTIES = {
+  enableLmq: true,
+  enableMultiDispatch: true,
+  maxLmqConsumeQueueNum: 1_000_000,
+  rocksdbCQDoubleWriteEnable: true,
+  combineCQUseRocksdbForLmq: true,
+};
 
 export const CONFIGURATIONS = [
   configuration('three', 'three replicas', THREE, [
@@ -195,6 +207,21 @@ export const CONFIGURATIONS = [
       both(withShape(scenarios.manyQueuesLoad, { ...CONCURRENT, queues: 10_000 })),
       { queues: 10_000 },
     ),
+  ]),
+  configuration(
+    'lite',
+    'one replica behind a proxy',
+    { replicas: 1, proxy: 'standalone', properties: LITE_PROPERTIES },
+    [
+      row('grpc', 'gRPC: send and consume 2,000 lite topics', ['grpcSend', 'grpcReceive', 'lite'], both(liteLoad), {
+        roundMs: 3000,
+      }),
+    ],
+  ),
+  configuration('sql', 'one replica', { replicas: 1, properties: { enablePropertyFilter: true } }, [
+    row('consume', 'scan a backlog with an SQL filter that matches 1 %', ['pull', 'sql'], both(sqlPullLoad), {
+      roundMs: 3000,
+    }),
   ]),
   configuration('sync', 'three replicas, `SYNC_FLUSH`', { ...THREE, properties: { flushDiskType: 'SYNC_FLUSH' } }, [
     send(both(sends)),

@@ -11,6 +11,7 @@ const TIMEOUT_MS = 30_000;
 const PROGRAMS = {
   remoting: ['client-5.5.0', 'RemotingBench', { threads: CLIENT.inFlight, timeoutMs: TIMEOUT_MS }],
   grpc: ['grpc-client-5.0.7', 'GrpcBench', { threads: CLIENT.inFlight }],
+  grpcLite: ['grpc-client-5.2.0', 'GrpcLiteBench', { threads: CLIENT.inFlight, liteTopics: 2000 }],
   defaults: ['client-5.5.0', 'RemotingBench', { threads: 1 }],
 };
 
@@ -48,7 +49,7 @@ export class JavaClients {
 export const javaClientLoad = (name, mode, { perSecond = 0, connections = 1 } = {}) =>
   async function open(cluster, topic, javaClients) {
     const program = await javaClients.of(name);
-    const address = name === 'grpc' ? cluster.grpcEndpoint : (cluster.proxy?.address ?? cluster.nameServer);
+    const address = name.startsWith('grpc') ? cluster.grpcEndpoint : (cluster.proxy?.address ?? cluster.nameServer);
     const target = `${Array(connections).fill(address)} ${topic}`;
     await resultOf(program, `open ${target} ${mode} ${perSecond}`);
     return {

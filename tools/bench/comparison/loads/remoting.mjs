@@ -32,14 +32,16 @@ function signed(fields, body, { accessKey, secretKey }) {
 /**
  * Lanes that send to all queues in turn. `inFlight` counts the messages on all connections; a request has `batch` of
  * them. `complete(socket, head, done)` gets the header of each successful response, and ends the operation. With
- * `isNumbered`, the flag of a message is the number of sends that the lanes have started before it.
+ * `isNumbered`, the flag of a message is the number of sends that the lanes have started before it. With `cycle`,
+ * its property `n` is that number modulo `cycle`.
  */
 export async function sendLanes(cluster, topic, shape) {
-  const { bytes, connections, inFlight, batch = 1, queues = QUEUES, tls, credentials, isNumbered } = shape;
+  const { bytes, connections, inFlight, batch = 1, queues = QUEUES, tls, credentials, isNumbered, cycle } = shape;
   const { properties = {}, sysFlag = 0, complete = (_socket, _head, done) => done(undefined, batch) } = shape;
   const more = Object.entries(properties)
     .map(([name, value]) => `${name}\\u0001${value}\\u0002`)
     .join('');
+  const moreOf = cycle === undefined ? () => more : (n) => `${more}n\\u0001${n % cycle}\\u0002`;
   const sockets = await connect(cluster, connections, tls);
   const idPrefix = randomBytes(10).toString('hex').toUpperCase();
   const message = randomBytes(bytes);
@@ -48,7 +50,7 @@ export async function sendLanes(cluster, topic, shape) {
   const fieldsOf = (n) =>
     `{"a":"bench","b":"${topic}","c":"TBW102","d":"4","e":"${n % queues}","f":"${sysFlag}","g":"${Date.now()}",` +
     `"h":"${isNumbered ? n : 0}",` +
-    `"i":"UNIQ_KEY\\u0001${idPrefix}${1e11 + n}\\u0002WAIT\\u0001true\\u0002${more}","j":"0","k":"false",` +
+    `"i":"UNIQ_KEY\\u0001${idPrefix}${1e11 + n}\\u0002WAIT\\u0001true\\u0002${moreOf(n)}","j":"0","k":"false",` +
     `"m":"${batch > 1}","n":"${BROKER_NAME}"}`;
   let sent = 0;
   const lane = (socket) => (done) => {
@@ -91,12 +93,28 @@ export async function pullLoad(cluster, topic, { messages = BACKLOG.messages, ..
   return backlogReader(cluster, topic, messages, shape);
 }
 
+/** Pulls a backlog with an SQL filter that matches one message in 101, and counts the messages that it passes. */
+export async function sqlPullLoad(cluster, topic) {
+  // A prime, so that each queue has its share of the matches.
+  await fill(cluster, topic, { ...BACKLOG, cycle: 101 });
+  const reader = await backlogReader(cluster, topic, BACKLOG.messages, { sql: 'n = 0' });
+  return {
+    async run(ms) {
+      const result = await reader.run(ms);
+      if (result.messages <= PULL_BATCH * result.latencies.length) throw new Error('the filter has skipped nothing');
+      return result;
+    },
+    close: reader.close,
+  };
+}
+
 /**
  * Reads the first `messages` of the topic again and again, or with `readOnce` from the start. Each of the `queues` has
- * one pull in flight, and they share the `connections`. With `isApart`, they begin at evenly spaced positions.
+ * one pull in flight, and they share the `connections`. With `isApart`, they begin at evenly spaced positions. With
+ * a filter in `sql`, the messages that it skips count too.
  */
 export async function backlogReader(cluster, topic, messages, shape = {}) {
-  const { queues = QUEUES, connections = queues, isApart = false } = shape;
+  const { queues = QUEUES, connections = queues, isApart = false, sql } = shape;
   const sockets = await connect(cluster, connections);
   const perQueue = messages / queues;
   const offsets = Array.from({ length: queues }, (_, queueId) =>
@@ -114,13 +132,14 @@ export async function backlogReader(cluster, topic, messages, shape = {}) {
       sysFlag: WITH_SUBSCRIPTION,
       suspendTimeoutMillis: 0,
       subVersion: 0,
-      subscription: '*',
-      expressionType: 'TAG',
+      subscription: sql ?? '*',
+      expressionType: sql === undefined ? 'TAG' : 'SQL92',
     });
     const [before, after] = jsonOf(header).split('"queueOffset":"-1"');
     return (done) =>
       socket.request(RequestCode.PULL_MESSAGE, `${before}"queueOffset":"${offsets[queueId]}"${after}`, (code, head) => {
-        if (code !== 0) return done(new Error(`a pull failed: ${head}`));
+        const hasNoMatch = sql !== undefined && code === ResponseCode.PULL_RETRY_IMMEDIATELY;
+        if (code !== 0 && !hasNoMatch) return done(new Error(`a pull failed: ${head}`));
         const next = numberAt(head, NEXT_OFFSET);
         const count = next - offsets[queueId];
         offsets[queueId] = next < perQueue ? next : 0;

@@ -24,7 +24,7 @@ public final class GrpcBench {
         Program.run(() -> new BenchRounds(new Options(args)).serve(GrpcBench::open));
     }
 
-    private static ClientConfiguration configuration(String endpoint) {
+    static ClientConfiguration configuration(String endpoint) {
         return ClientConfiguration.newBuilder().setEndpoints(endpoint).setRequestTimeout(Duration.ofSeconds(30)).build();
     }
 

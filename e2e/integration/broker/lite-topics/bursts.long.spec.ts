@@ -105,7 +105,7 @@ describe('the repetition of an attempt whose response was lost', () => {
     await fixture.burst();
 
     // A new master then has to look at many lite topics before those of the lost response.
-    const received = [];
+    const received = await consumer.receive({ autoRenew });
     while (received.length < 400) received.push(...(await consumer.receive({ autoRenew })));
     const lost = await consumer.receive({ attemptId: 'lost', autoRenew });
     expect(lost.length).toBeGreaterThan(2);

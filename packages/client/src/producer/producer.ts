@@ -1,4 +1,3 @@
-import { mastersOf } from '@batonmq/cluster-client';
 import { Requests } from '@batonmq/protocol';
 import * as v from 'valibot';
 import { ClientError } from '../errors';
@@ -24,6 +23,7 @@ import { PendingReplies, type Reply } from './pending-replies';
 import { Publisher, TRANSACTION_PREPARED, type OutgoingMessage } from './publisher';
 import { onBroker } from './queue-selector';
 import { Registrations } from './registrations';
+import { ReplyPaths } from './reply-paths';
 import { Transactions } from './transactions';
 
 /**
@@ -41,6 +41,7 @@ export class Producer<T = unknown> extends Client {
   private readonly accumulator: Accumulator | undefined;
   private readonly transactions: Transactions;
   private readonly replies: PendingReplies;
+  private readonly replyPaths: ReplyPaths;
   private readonly registrations: Registrations;
   private readonly spans: Spans | undefined;
   private readonly ordering = new KeyedSerializer();
@@ -60,6 +61,7 @@ export class Producer<T = unknown> extends Client {
       : undefined;
     this.transactions = new Transactions(session, this.publisher.sender, options, group);
     this.replies = new PendingReplies(session);
+    this.replyPaths = new ReplyPaths(session, this.heartbeats);
     this.registrations = new Registrations(session, this.heartbeats, group);
     this.spans = options.telemetry && new Spans(options.telemetry, session.clientId);
   }
@@ -155,11 +157,11 @@ export class Producer<T = unknown> extends Client {
   request(message: Message<T>, options?: SendOptions): Promise<Reply> {
     const send = async (properties: Record<string, string>): Promise<unknown> =>
       this.publish(message, properties, async (outgoing) => {
-        // The reply can arrive through any master.
-        await this.heartbeats.send(mastersOf(await this.session.routeToSend(message.topic)));
-        return this.inOrder([outgoing], options, () => this.publisher.send(outgoing, options));
+        await this.replyPaths.open(outgoing.message.topic);
+        return this.inOrder([outgoing], options, () => this.publisher.send({ ...outgoing, isRequest: true }, options));
       });
-    return this.run(options, () => this.replies.exchange(send, options?.timeoutMs ?? 10_000, options?.signal));
+    const exchange = (): Promise<Reply> => this.replies.exchange(send, options?.timeoutMs ?? 10_000, options?.signal);
+    return this.run(options, () => this.replyPaths.keepOpen(message?.topic, exchange));
   }
 
   /**

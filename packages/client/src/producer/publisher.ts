@@ -13,7 +13,7 @@ import { validateMessage } from '../message/validate-message';
 import type { HeartbeatSender } from '../session/heartbeat-sender';
 import type { Session } from '../session/session';
 import type { ProducerOptions, SendOptions, SendReceipt } from './options';
-import { nextQueue, onBroker, queueOfKey } from './queue-selector';
+import { nextQueue, onBroker, queueOfKey, type Target } from './queue-selector';
 import { Sender } from './sender';
 import { TraceDispatcher } from './trace-dispatcher';
 
@@ -29,6 +29,8 @@ export interface OutgoingMessage {
   readonly messageId: string;
   readonly body: Buffer;
   readonly properties: string;
+  /** Whether its sender waits for a reply. */
+  readonly isRequest?: boolean;
 }
 
 /** Encodes messages and sends them to a queue. */
@@ -133,6 +135,12 @@ export class Publisher {
     return position.next++;
   }
 
+  /** The master that stores a request may be the only one, and so must be able to push the reply at once. */
+  private async onceRegistered(target: Target | undefined): Promise<Target | undefined> {
+    if (target !== undefined) await this.heartbeats.register(target.address);
+    return target;
+  }
+
   private async deliver(
     batch: readonly OutgoingMessage[],
     encoded: EncodedMessage,
@@ -146,7 +154,7 @@ export class Publisher {
       );
     }
 
-    const { message } = batch[0] as OutgoingMessage;
+    const { message, isRequest } = batch[0] as OutgoingMessage;
     const key = message.queueId === undefined ? message.orderKey : undefined;
     const select = (route: TopicRoute) => {
       if (message.liteTopic !== undefined) {
@@ -160,7 +168,7 @@ export class Publisher {
 
     const { response, target, attempts } = await this.sender.untilAcknowledged(
       message.topic,
-      select,
+      isRequest ? (route) => this.onceRegistered(select(route)) : select,
       (queue) => sendRequest(this.group, encoded, queue),
       options,
       message.queueId !== undefined,

@@ -47,7 +47,7 @@ export class Sender {
    */
   async untilAcknowledged(
     topic: string,
-    select: (route: TopicRoute) => Target | undefined,
+    select: (route: TopicRoute) => Target | undefined | Promise<Target | undefined>,
     request: (target: Target) => OutgoingRequest,
     { signal, timeoutMs = this.options.sendTimeoutMs ?? 10_000 }: SendOptions = {},
     hasFixedQueue = false,

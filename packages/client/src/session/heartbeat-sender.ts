@@ -17,8 +17,8 @@ const MAX_TOPICS = 100;
 
 /** Registers a client with brokers by heartbeat, so that they can list it and send requests to it. */
 export class HeartbeatSender {
-  /** Brokers with a successful or pending heartbeat on the current connection. */
-  private readonly registered = new Set<string>();
+  /** Brokers with a successful or pending heartbeat on the current connection, and the first such heartbeat. */
+  private readonly registered = new Map<string, Promise<unknown>>();
   private readonly topics = new LRUCache<string, true>({ max: MAX_TOPICS });
   private cancel: Cancel | undefined;
   private stopped = false;
@@ -38,14 +38,23 @@ export class HeartbeatSender {
   /** Registers at `address` if necessary, and from now on periodically at all masters of `topic`. */
   maintain(topic: string, address: string): void {
     if (this.stopped) return;
-    if (!this.registered.has(address)) void this.send([address]);
+    void this.register(address);
     this.watch(topic);
+  }
+
+  /**
+   * Sends a heartbeat unless `address` has had one on the current connection, and from now on periodically.
+   * @returns resolves when that heartbeat has succeeded or failed; the next call repeats a failed one
+   */
+  register(address: string): Promise<unknown> {
+    if (!this.stopped) this.startTimer();
+    return this.registered.get(address) ?? this.send([address]);
   }
 
   /** From now on, registers periodically at all masters of `topic`. */
   watch(topic: string): void {
     this.topics.set(topic, true);
-    this.cancel ??= this.session.host.timers.every(HEARTBEAT_MS, () => void this.sendToMasters());
+    this.startTimer();
   }
 
   /** Sends one heartbeat to each address. Never rejects; the next round retries failures. */
@@ -64,9 +73,10 @@ export class HeartbeatSender {
       producerDataSet: producerGroup === undefined ? [] : [{ groupName: producerGroup }],
       withoutSub: false,
     };
-    this.registered.add(address);
+    const response = this.session.call(address, Requests.Heartbeat, {}, body);
+    if (!this.registered.has(address)) this.registered.set(address, Promise.allSettled([response]));
     try {
-      await this.session.call(address, Requests.Heartbeat, {}, body);
+      await response;
     } catch (error) {
       this.registered.delete(address);
       throw error;
@@ -84,17 +94,21 @@ export class HeartbeatSender {
       consumerGroup: groups.consumer?.groupName,
     };
     await Promise.allSettled(
-      [...this.registered].map((address) =>
+      [...this.registered.keys()].map((address) =>
         session.call(address, Requests.UnregisterClient, header, undefined, UNREGISTER_TIMEOUT_MS),
       ),
     );
+  }
+
+  private startTimer(): void {
+    this.cancel ??= this.session.host.timers.every(HEARTBEAT_MS, () => void this.sendToMasters());
   }
 
   /** An idle producer must also register with new masters, to receive transaction checks. */
   private async sendToMasters(): Promise<void> {
     const routes = await Promise.allSettled(this.watchedTopics.map((topic) => this.session.routes.refresh(topic)));
     await this.send([
-      ...this.registered,
+      ...this.registered.keys(),
       ...routes.flatMap((one) => (one.status === 'fulfilled' ? mastersOf(one.value) : [])),
     ]);
   }

@@ -1,43 +1,47 @@
 package batonmq.e2e;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
+import org.apache.rocketmq.common.message.MessageExt;
 
-/**
- * A push consumer with default settings that reads a backlog of {@code messages}; the first half is not counted.
- *
- * <p>Events: result {perSecond}.
- */
+/** Each {@link ClientRound} reads a backlog with a new push consumer. The modes are push, batch and pop. */
 public final class BenchConsumer {
+    private static final int BATCH_SIZE = 32;
+
     private BenchConsumer() {
     }
 
     public static void main(String[] args) {
-        Program.run(() -> run(new Options(args), new Events()));
+        Program.run(() -> ClientRound.serve(BenchConsumer::start));
     }
 
-    private static void run(Options options, Events events) throws Exception {
-        int half = options.number("messages", 0) / 2;
-        AtomicInteger consumed = new AtomicInteger();
-        AtomicLong since = new AtomicLong();
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(options.text("group"));
-        consumer.setNamesrvAddr(options.text("namesrv"));
+    private static Runnable start(Options command, ClientRound round) throws Exception {
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(command.text("group"));
+        consumer.setNamesrvAddr(command.text("namesrv"));
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
-        consumer.subscribe(options.text("topic"), "*");
+        consumer.subscribe(command.text("topic"), "*");
+        if (command.text("mode").equals("batch")) {
+            consumer.setConsumeMessageBatchMaxSize(BATCH_SIZE);
+        } else if (command.text("mode").equals("pop")) {
+            // This is not in the client 4.9, for which all programs are compiled, too.
+            DefaultMQPushConsumer.class.getMethod("setClientRebalance", boolean.class).invoke(consumer, false);
+        }
+
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {
-            int count = consumed.incrementAndGet();
-            if (count == half) {
-                since.set(System.nanoTime());
-            } else if (count == 2 * half) {
-                events.emit("result", "perSecond", Math.round(half * 1e9 / (System.nanoTime() - since.get())));
-            }
+            messages.forEach(message -> consume(message, round));
             return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
         });
         consumer.start();
-        Stop.await();
+        return consumer::shutdown;
+    }
+
+    private static void consume(MessageExt message, ClientRound round) {
+        if (message.getBody().length == round.bodyBytes && "paid".equals(message.getTags()) && "north".equals(message.getProperty("region"))) {
+            round.countOne();
+        } else {
+            round.fail("a message differs from those that were sent");
+        }
     }
 }

@@ -13,6 +13,7 @@ export {
 } from './record/layout';
 export { RecordEncoder, hostBytes } from './record/encoder';
 export { decodeMessage, type StoredMessage } from './record/stored-message';
+export { RecordReader } from './record/record-reader';
 export { decodeMessages, type ReceivedMessage } from './record/received-messages';
 export { offsetMessageId, parseOffsetMessageId, messageIdPrefix, offsetMessageIds } from './record/message-id';
 export {
@@ -36,7 +37,7 @@ export {
   listedLmqNames,
   withProperties,
 } from './properties/text';
-export { decodeProperties, encodeProperties } from './properties/codec';
+export { decodeProperties, decodedPropertyOf, encodeProperties } from './properties/codec';
 export { DEAD_SINCE, PROPERTY } from './properties/names';
 export {
   FORMER_NAMES,

@@ -1,6 +1,6 @@
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import { readDeliveries, type Delivery } from '../message/received';
+import { decodeLazily, type Buffered } from '../message/buffered';
 import type { Session } from '../session/session';
 import type { AssignedQueues } from './assigned-queues';
 import { reasonOf } from './failed-messages';
@@ -16,7 +16,7 @@ const { ConsumeMessageDirectly, GetConsumerRunningInfo, GetConsumerStatusFromCli
 export function registerAdminHandlers(
   session: Session,
   assigned: AssignedQueues,
-  consume?: (message: Delivery) => Promise<void>,
+  consume?: (message: Buffered) => Promise<void>,
 ): void {
   const { remoting } = session;
   const { clock, compression } = session.host;
@@ -59,7 +59,7 @@ export function registerAdminHandlers(
 
   if (consume === undefined) return;
   remoting.handle(ConsumeMessageDirectly, async ({ header, body }) => {
-    const [message] = readDeliveries(body, header.brokerName ?? '', compression);
+    const message = [...decodeLazily(body, header.brokerName ?? '', compression)].find((one) => one !== undefined);
     if (message === undefined) return { code: ResponseCode.SYSTEM_ERROR, remark: 'the request has no message' };
     const startMs = clock.monotonicMs();
     const remark = await consume(message).then(() => undefined, reasonOf);

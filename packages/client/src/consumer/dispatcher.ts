@@ -1,5 +1,5 @@
 import { ClientError } from '../errors';
-import { ownCopyOf } from '../message/own-copy';
+import type { Buffered } from '../message/buffered';
 import type { Delivery } from '../message/received';
 import type { Session } from '../session/session';
 import { parsedEntry, type Entry } from './entry';
@@ -17,6 +17,8 @@ import type { Failure } from './retry-policy';
  */
 export class Dispatcher {
   private readonly ready = new Set<QueueReader>();
+  /** The members of `ready`, in the order of their turns. To move one within the Set would keep rebuilding its table. */
+  private readonly turns: QueueReader[] = [];
   private readonly failed: FailedMessages;
   private readonly calls: CallSettings;
   private readonly directCalls = new Set<HandlerCall>();
@@ -44,46 +46,53 @@ export class Dispatcher {
 
   /** Starts as many handlers as the concurrency limit allows. */
   wake(woken: QueueReader): void {
+    if (!this.ready.has(woken)) this.turns.push(woken);
     this.ready.add(woken);
     this.startHandlers();
   }
 
   private readonly startHandlers = (): void => {
     const { timeSlice } = this.session;
-    for (const reader of this.ready) {
-      if (this.freeSlots <= 0) break;
+    while (this.turns.length > 0 && this.freeSlots > 0) {
       if (timeSlice.isUsedUp()) {
         timeSlice.afterwards(this.startHandlers);
         break;
       }
-      this.ready.delete(reader);
+      const reader = this.turns.shift() as QueueReader;
       const processQueue = reader.available;
-      if (processQueue?.head === undefined || this.isPaused(reader.queue.topic, processQueue.head.topic)) continue;
-      if (this.storingCountOf(reader) >= this.concurrency || reader.waitsToFill(this.batchSize)) continue;
-      this.ready.add(reader);
+      if (processQueue === undefined || !this.mayStart(reader, processQueue)) {
+        this.ready.delete(reader);
+        continue;
+      }
+      this.turns.push(reader);
       void this.run(reader, processQueue, processQueue.take(this.batchSize));
     }
     this.budget.grant();
   };
 
   /** Runs the handler for an admin tool, without a retry or commit. @throws what the handler throws */
-  async runDirectly(received: Delivery): Promise<void> {
+  async runDirectly(received: Buffered): Promise<void> {
     const { message, invalid } = await parsedEntry(received, this.options.schema, this.calls);
     if (invalid !== undefined) throw invalid;
     const call = new HandlerCall(this.calls, [message]);
     this.directCalls.add(call);
-    await call.run((context) => this.handler([message], context)).finally(() => this.directCalls.delete(call));
+    await call.run(this.handler).finally(() => this.directCalls.delete(call));
   }
 
   abortDirectCalls(): void {
     for (const call of this.directCalls) call.abort(new ClientError('STOPPED', 'this client is stopped'));
   }
 
+  private mayStart(reader: QueueReader, { head }: ProcessQueue): boolean {
+    if (head === undefined || this.isPaused(reader.queue.topic, head.topic)) return false;
+    return this.storingCountOf(reader) < this.concurrency && !reader.waitsToFill(this.batchSize);
+  }
+
   private async run(reader: QueueReader, processQueue: ProcessQueue, entries: Entry[]): Promise<void> {
     const messages = entries.map(({ message }) => message);
     const call = new HandlerCall(this.calls, messages);
     this.running += 1;
-    reader.handlerStarted(call);
+    const callId = reader.handlerStarted(call);
 
     const first = entries[0] as Entry;
     let { failure } = first;
@@ -91,8 +100,7 @@ export class Dispatcher {
     try {
       if (first.invalid !== undefined) throw first.invalid;
       if (failure === undefined) {
-        const copies = messages.map(ownCopyOf);
-        await call.run((context) => this.handler(copies, context));
+        await call.run(this.handler);
         isConsumed = !call.isAbandoned;
       }
     } catch (error) {
@@ -115,7 +123,7 @@ export class Dispatcher {
       processQueue.putBack(await Promise.all(messages.map((message) => this.entryToRetry(message))));
     }
 
-    reader.handlerEnded(call);
+    reader.handlerEnded(callId);
     this.wake(reader);
   }
 
@@ -123,8 +131,8 @@ export class Dispatcher {
    * Reports a failed call.
    * @returns undefined for a batch. Its messages are tried alone, so that only the cause of the failure is retried.
    */
-  private record(messages: readonly Delivery[], error: unknown): Failure | undefined {
-    if (messages.length === 1) return this.failed.record(messages[0] as Delivery, error);
+  private record(messages: readonly Buffered[], error: unknown): Failure | undefined {
+    if (messages.length === 1) return this.failed.record(messages[0] as Buffered, error);
     const text = `a batch of ${messages.length} failed; retrying its messages one by one: ${reasonOf(error)}`;
     this.session.events.report(new ClientError(failureCodeOf(error), text, { cause: error }));
     return undefined;
@@ -134,14 +142,14 @@ export class Dispatcher {
   private async reschedule(
     reader: QueueReader,
     processQueue: ProcessQueue,
-    message: Delivery,
+    message: Buffered,
     failure: Failure,
   ): Promise<void> {
     if (await this.store(reader, message, failure)) return processQueue.end(message.queueOffset);
     const remainingMs = this.failed.remainingMs(failure);
     processQueue.isSuspended = this.options.ordered ?? false;
     void this.session.pause(Math.min(remainingMs, STORE_RETRY_MS)).then(async () => {
-      const next = { ...message, attempt: message.attempt + 1, reconsumeTimes: message.attempt };
+      const next = { ...message, reconsumeTimes: message.reconsumeTimes + 1 };
       processQueue.putBack([
         remainingMs > STORE_RETRY_MS ? { message, failure, alone: true } : await this.entryToRetry(next),
       ]);
@@ -154,7 +162,7 @@ export class Dispatcher {
    * Returns a message to its broker without a handler's slot. Otherwise the messages of an unreachable broker would
    * take all slots, and stop the queues of the other brokers. `wake` limits these requests for each queue instead.
    */
-  private async store(reader: QueueReader, message: Delivery, failure: Failure): Promise<boolean> {
+  private async store(reader: QueueReader, message: Buffered, failure: Failure): Promise<boolean> {
     this.storing.set(reader, this.storingCountOf(reader) + 1);
     // `wake` can be the caller of this method, so a direct call would nest once for each unreadable message.
     void Promise.resolve().then(() => this.wake(reader));
@@ -168,7 +176,7 @@ export class Dispatcher {
   }
 
   /** Parses the payload again, because the handler may have modified the value. */
-  private async entryToRetry(message: Delivery): Promise<Entry> {
+  private async entryToRetry(message: Buffered): Promise<Entry> {
     return { ...(await parsedEntry(message, this.options.schema, this.calls)), alone: true };
   }
 }

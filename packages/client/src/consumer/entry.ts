@@ -1,14 +1,15 @@
 import { codeOf, textOf } from '@batonmq/host';
 import { isCompressed } from '@batonmq/message';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
+import type { Buffered } from '../message/buffered';
 import { parseValue } from '../message/json';
-import { unreadableBodyError, type Delivery } from '../message/received';
+import { unreadableBodyError } from '../message/received';
 import { HandlerCall, type CallSettings } from './handler-call';
 import { NonRetryableError, type Failure } from './retry-policy';
 
 /** A message that waits for the handler. */
 export interface Entry {
-  readonly message: Delivery & { readonly value?: unknown };
+  readonly message: Buffered;
   /** Why its body could not be decompressed or parsed. */
   readonly invalid?: Error;
   /** A failure that the broker has not stored. The handler is not called before its retry is due. */
@@ -19,12 +20,12 @@ export interface Entry {
   readonly dueMs?: number;
 }
 
-export const plainEntry = (message: Delivery): Entry =>
+export const plainEntry = (message: Buffered): Entry =>
   isCompressed(message) ? { message, invalid: unreadableBodyError(), alone: true } : { message };
 
 /** Never rejects. An invalid payload is not retried, but a schema that throws or times out is. */
 export async function parsedEntry(
-  message: Delivery,
+  message: Buffered,
   schema: StandardSchemaV1 | undefined,
   calls: CallSettings,
 ): Promise<Entry> {
@@ -32,7 +33,7 @@ export async function parsedEntry(
   try {
     // An asynchronous schema is application code, and can hang as a handler can.
     const value = await new HandlerCall(calls, [message]).withTimeout(() => parseValue(message, schema));
-    return { message: { ...message, value } };
+    return { message: { ...message, extra: { value } } };
   } catch (cause) {
     const ErrorType = codeOf(cause) === 'INVALID_PAYLOAD' ? NonRetryableError : Error;
     return { message, invalid: new ErrorType(textOf(cause), { cause }), alone: true };

@@ -2,8 +2,8 @@ import { codeOf, textOf } from '@batonmq/host';
 import { DLQ_PREFIX, RETRY_PREFIX, isCompressed } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { ClientError, responseCodeOf, succeeded } from '../errors';
-import { ownCopyOf } from '../message/own-copy';
-import { FAILURE_REASON, unreadableBodyError, type Delivery } from '../message/received';
+import { messageIdOf, type Buffered } from '../message/buffered';
+import { FAILURE_REASON, deliveryOf, unreadableBodyError, type Delivery } from '../message/received';
 import { copyOf, sendRequest } from '../message/send-request';
 import { failureOf } from '../session/events';
 import type { Session } from '../session/session';
@@ -28,10 +28,10 @@ export class FailedMessages {
   ) {}
 
   /** Reports a failed attempt and applies the retry policy. */
-  record(message: Delivery, error: unknown): Failure {
-    const { messageId, topic, attempt } = message;
+  record(message: Buffered, error: unknown): Failure {
+    const attempt = message.reconsumeTimes + 1;
     const { session, options } = this;
-    const text = `attempt ${attempt} of message ${messageId} in ${topic} failed: ${reasonOf(error)}`;
+    const text = `attempt ${attempt} of message ${messageIdOf(message)} in ${message.topic} failed: ${reasonOf(error)}`;
     session.events.report(new ClientError(failureCodeOf(error), text, { cause: error }));
     if (isCompressed(message) || !shouldRetry(options, attempt, error)) {
       return { error, retryAtMs: Infinity, hasCustomDelay: false };
@@ -50,7 +50,8 @@ export class FailedMessages {
    * Stores the retry or dead letter on the broker. Ordered consumers retry locally instead. Never rejects.
    * @returns whether the offset may advance past the message
    */
-  async store(queue: MessageQueue, message: Delivery, failure: Failure): Promise<boolean> {
+  async store(queue: MessageQueue, failed: Buffered, failure: Failure): Promise<boolean> {
+    const message = deliveryOf(failed);
     const { events } = this.session;
     const { error, hasCustomDelay } = failure;
     const delayMs = this.remainingMs(failure);
@@ -69,7 +70,7 @@ export class FailedMessages {
         if (!(await this.sendCopy(queue, message, { [FAILURE_REASON]: reasonOf(error) }, 0))) {
           await this.sendBack(queue, message, -1);
         }
-        events.emit('deadLetter', { message: ownCopyOf(message), error });
+        events.emit('deadLetter', { message, error });
       }
 
       events.recovered(operation);
@@ -86,7 +87,7 @@ export class FailedMessages {
    * @param shouldRepeat whether to try again after the broker has not stored it
    * @returns whether it was stored
    */
-  async storeUnreadable(queue: MessageQueue, message: Delivery, shouldRepeat = () => false): Promise<boolean> {
+  async storeUnreadable(queue: MessageQueue, message: Buffered, shouldRepeat = () => false): Promise<boolean> {
     const failure = this.record(message, unreadableBodyError());
     while (!(await this.store(queue, message, failure))) {
       await this.session.pause(STORE_RETRY_MS);

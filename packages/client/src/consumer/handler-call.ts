@@ -1,6 +1,7 @@
 import type { Cancel } from '@batonmq/host';
 import { ClientError } from '../errors';
-import type { Delivery } from '../message/received';
+import { messageIdOf, type Buffered } from '../message/buffered';
+import { deliveryOf, type Delivery } from '../message/received';
 import type { Session } from '../session/session';
 import { Spans } from '../telemetry/spans';
 import { keyOf } from './message-queue';
@@ -57,7 +58,7 @@ class LazyContext implements HandlerContext {
 }
 
 /** One call of application code, with its signal, its timeout and the warnings before that. */
-export class HandlerCall {
+export class HandlerCall<Extra extends object = object> {
   /** Created on first use, because a signal costs more than the rest of a delivery. */
   private controller: AbortController | undefined;
   private abortReason: ClientError | undefined;
@@ -72,7 +73,7 @@ export class HandlerCall {
   /** @param messages at least one */
   constructor(
     private readonly settings: CallSettings,
-    readonly messages: readonly Delivery[],
+    readonly messages: readonly Buffered<Extra>[],
   ) {}
 
   get hasTimedOut(): boolean {
@@ -89,14 +90,19 @@ export class HandlerCall {
     return isTakenAway && (this.controller !== undefined || this.hasTimedOut);
   }
 
-  /** @throws what the handler throws; ClientError HANDLER_TIMEOUT, while the handler may still be running */
-  run(handler: (context: HandlerContext) => unknown): Promise<unknown> {
+  /**
+   * Calls the handler with deliveries of its own.
+   * @throws what the handler throws; ClientError HANDLER_TIMEOUT, while the handler may still be running
+   */
+  run(handler: (deliveries: (Delivery & Extra)[], context: HandlerContext) => unknown): Promise<unknown> {
     const { spans, group } = this.settings;
-    if (spans === undefined) return this.withTimeout(handler);
-    return spans.process(group, this.messages, () => this.withTimeout(handler));
+    const deliveries = this.messages.map(deliveryOf);
+    const handle = (context: HandlerContext): unknown => handler(deliveries, context);
+    if (spans === undefined) return this.withTimeout(handle);
+    return spans.process(group, deliveries, () => this.withTimeout(handle));
   }
 
-  /** Like `run`, but without a span. */
+  /** Like `run`, but without deliveries and a span. */
   withTimeout<R>(handler: (context: HandlerContext) => R | PromiseLike<R>): Promise<R> {
     return new Promise((resolve, reject) => {
       const returned = handler(new LazyContext(this));
@@ -181,8 +187,8 @@ export class HandlerCall {
   }
 
   private warn(state: string): void {
-    const message = this.messages[0] as Delivery;
-    const text = `the handler of message ${message.messageId} in ${keyOf(message)} ${state}`;
+    const message = this.messages[0] as Buffered;
+    const text = `the handler of message ${messageIdOf(message)} in ${keyOf(message)} ${state}`;
     const hint = 'pass its signal to the calls that it awaits';
     this.settings.session.events.warn(keyOf(message), new ClientError('HANDLER_SLOW', text, { hint }));
   }

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import type { Delivery } from '../message/received';
+import type { Buffered } from '../message/buffered';
 import { MemoryBudget } from './memory-budget';
 import { ProcessQueue } from './process-queue';
 
@@ -19,7 +19,7 @@ describe('ProcessQueue', () => {
   it('keeps only the admitted messages of a response in memory', () => {
     const response = Buffer.alloc(1 << 16);
     const messages = [response.subarray(0, 10), response.subarray(10)].map(
-      (body, queueOffset) => ({ body, queueOffset, properties: new Map() }) as unknown as Delivery,
+      (body, queueOffset) => ({ body, queueOffset, properties: new Map() }) as unknown as Buffered,
     );
     const processQueue = new ProcessQueue(0, new MemoryBudget(10_000, () => 1));
     const admitted = processQueue.admit({ messages, nextOffset: 2, hasMore: false });

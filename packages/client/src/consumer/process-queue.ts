@@ -1,5 +1,5 @@
 import { unshared } from '@batonmq/host/internals';
-import { sizeOf, type Delivery } from '../message/received';
+import { sizeOf, type Buffered } from '../message/buffered';
 import type { Entry } from './entry';
 import type { MemoryBudget } from './memory-budget';
 import { DEFAULT_BATCH_SIZE, type BatchConsumerOptions } from './options';
@@ -52,7 +52,7 @@ export class ProcessQueue {
   }
 
   /** The next message to process, if any. */
-  get head(): Delivery | undefined {
+  get head(): Buffered | undefined {
     return this.isSuspended ? undefined : this.waiting[0]?.message;
   }
 
@@ -69,9 +69,9 @@ export class ProcessQueue {
    * The caller must have reserved `expectedBytes` for the pull.
    * @returns the messages to pass to `add`
    */
-  admit(pulled: { messages: Iterable<Delivery>; nextOffset: number; hasMore: boolean }): Delivery[] {
+  admit(pulled: { messages: Iterable<Buffered>; nextOffset: number; hasMore: boolean }): Buffered[] {
     const { budget } = this;
-    const admitted: Delivery[] = [];
+    const admitted: Buffered[] = [];
     let bytes = 0;
     for (const message of pulled.messages) {
       bytes = sizeOf(message);

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { ClientError, checkAborted } from '../errors';
-import { ownCopyOf } from '../message/own-copy';
-import type { Delivery } from '../message/received';
+import type { Buffered } from '../message/buffered';
+import { deliveryOf, type Delivery } from '../message/received';
 import { Client } from '../session/client';
 import { validate } from '../validation';
 import { registerAdminHandlers } from './admin-handlers';
@@ -13,7 +13,7 @@ import type { ProcessQueue } from './process-queue';
 import type { QueueReader } from './queue-reader';
 
 interface Received {
-  readonly message: Delivery;
+  readonly message: Buffered;
   readonly processQueue: ProcessQueue;
   readonly reader: QueueReader;
 }
@@ -111,7 +111,7 @@ export class PullConsumer
       this.wantsMessages = this.received.length === 0;
       this.assigned.budget.grant();
       const leftMs = deadlineMs - clock.monotonicMs();
-      if (this.received.length > 0 || leftMs <= 0) return this.received.map(({ message }) => ownCopyOf(message));
+      if (this.received.length > 0 || leftMs <= 0) return this.received.map(({ message }) => deliveryOf(message));
 
       const arrival = new Promise<void>((resolve) => {
         this.wake = resolve;
@@ -161,8 +161,7 @@ export class PullConsumer
         if (this.isStopping) return;
         const { reader } = this.received[0] as Received;
         // The body of a loop has no signal.
-        const iteration = { abort: () => {}, followReset: () => {} };
-        reader.handlerStarted(iteration);
+        const iteration = reader.handlerStarted({ abort: () => {}, followReset: () => {} });
         try {
           yield message;
           this.markProcessed();

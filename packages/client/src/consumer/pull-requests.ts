@@ -2,7 +2,7 @@ import { RETRY_PREFIX } from '@batonmq/message';
 import { Requests, type SubscriptionData } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { succeeded } from '../errors';
-import { decodeLazily, type Delivery } from '../message/received';
+import { decodeLazily, type Buffered } from '../message/buffered';
 import type { Session } from '../session/session';
 import type { MessageQueue } from './message-queue';
 import type { ConsumerOptions } from './options';
@@ -23,7 +23,7 @@ const NO_MESSAGE_CODES = new Set<number>([
 
 export interface PullResult {
   /** Decompressed one by one during the iteration. */
-  readonly messages: Iterable<Delivery>;
+  readonly messages: Iterable<Buffered>;
   readonly nextOffset: number;
   /** The queue has messages from `nextOffset` on. */
   readonly hasMore: boolean;
@@ -91,7 +91,7 @@ export class PullRequests {
     return Math.max(0, header.offset);
   }
 
-  private *messagesOf(body: Buffer | undefined, fromOffset: number, offsetDelta: number): Generator<Delivery, void> {
+  private *messagesOf(body: Buffer | undefined, fromOffset: number, offsetDelta: number): Generator<Buffered, void> {
     for (const message of decodeLazily(body, this.queue.brokerName, this.session.host.compression)) {
       if (!message || this.matches?.(message) === false) continue;
       // Records of a static topic hold physical offsets, but commits need logical ones.

@@ -1,5 +1,6 @@
 import { masterOf } from '@batonmq/cluster-client';
 import type { Cancel } from '@batonmq/host';
+import { InFlight } from '@batonmq/host/internals';
 import type { SubscriptionData } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { ClientError, responseCodeOf } from '../errors';
@@ -53,7 +54,7 @@ export class QueueReader {
   private cancelFillTimer: Cancel | undefined;
   private recreation: RecreationCheck;
   private readonly resetCheck = new ResetCheck();
-  private readonly handlers = new Set<RunningHandler>();
+  private readonly handlers = new InFlight<RunningHandler>();
   private closed: Promise<void> | undefined;
   private finishClosing = (): void => {};
 
@@ -97,13 +98,13 @@ export class QueueReader {
     return true;
   }
 
-  /** `close` waits for the matching `handlerEnded`. */
-  handlerStarted(handler: RunningHandler): void {
-    this.handlers.add(handler);
+  /** @returns the id for the matching `handlerEnded`, for which `close` waits */
+  handlerStarted(handler: RunningHandler): number {
+    return this.handlers.add(handler);
   }
 
-  handlerEnded(handler: RunningHandler): void {
-    this.handlers.delete(handler);
+  handlerEnded(id: number): void {
+    this.handlers.take(id);
     if (this.handlers.size === 0) this.finishClosing();
   }
 

@@ -15,8 +15,8 @@ import {
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import { ClientError, checkAborted, succeeded } from '../errors';
 import { inBatches } from '../in-batches';
-import { ownCopyOf } from '../message/own-copy';
-import { toDelivery, type Delivery } from '../message/received';
+import { unpack, type Buffered } from '../message/buffered';
+import { deliveryOf, type Delivery } from '../message/received';
 import { Client } from '../session/client';
 import { isPermanent } from '../session/events';
 import { HeartbeatSender } from '../session/heartbeat-sender';
@@ -43,6 +43,8 @@ export interface LeasedDelivery extends Delivery {
   /** The receipt handle. `extend` replaces it. */
   readonly handle: string;
 }
+
+type Popped = Buffered<Pick<LeasedDelivery, 'handle'>>;
 
 const MAX_PER_REQUEST = 32;
 /** Maximum duration of one long poll. */
@@ -215,7 +217,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
       try {
         const messages = this.dropUnreadable(this.dropOtherTags(await this.popOnce(max, deadlineMs, signal)));
         session.events.recovered('receiving');
-        if (messages.length > 0 || leftMs === 0) return messages.map(ownCopyOf);
+        if (messages.length > 0 || leftMs === 0) return messages.map(deliveryOf);
       } catch (error) {
         checkAborted(signal);
         if (leftMs === 0 || isPermanent(error)) throw error;
@@ -230,7 +232,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
     }
   }
 
-  private async popOnce(maxMsgNums: number, deadlineMs: number, signal: AbortSignal): Promise<LeasedDelivery[]> {
+  private async popOnce(maxMsgNums: number, deadlineMs: number, signal: AbortSignal): Promise<Popped[]> {
     const { session } = this;
     const { group, topic, invisibleMs = 30_000, from } = this.options;
     const { clock, compression } = session.host;
@@ -282,28 +284,25 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
     const header = Requests.PopMessage.response.header.of(succeeded(response, `popping ${topic}`));
     this.lateAcks.issued(brokerName, header.popTime);
     const messages = decodeMessages(Requests.PopMessage.response.body.of(response));
-    return withHandles(messages, header, brokerName).map(({ message, handle, reconsumeTimes }) => ({
-      ...toDelivery({ ...message, reconsumeTimes }, brokerName, compression),
-      handle,
-    }));
+    return withHandles(messages, header, brokerName).map(({ message, handle, reconsumeTimes }) => unpack(Object.assign(message, { reconsumeTimes, brokerName, extra: { handle } }), compression));
   }
 
-  private dropUnreadable(messages: LeasedDelivery[]): LeasedDelivery[] {
+  private dropUnreadable(messages: Popped[]): Popped[] {
     for (const message of messages.filter(isCompressed)) {
       const queue = { topic: this.options.topic, brokerName: message.brokerName, queueId: message.queueId };
       // If either step fails, the message is redelivered and both are repeated.
       this.track(async () => {
-        if (await this.failed.storeUnreadable(queue, message)) await this.acknowledge(message);
+        if (await this.failed.storeUnreadable(queue, message)) await this.acknowledge(deliveryOf(message));
       }).catch(() => {});
     }
     return messages.filter((message) => !isCompressed(message));
   }
 
-  private dropOtherTags(messages: LeasedDelivery[]): LeasedDelivery[] {
+  private dropOtherTags(messages: Popped[]): Popped[] {
     const { matches } = this;
     if (matches === undefined || messages.every(matches)) return messages;
     // If this fails, they are redelivered and dropped again.
-    this.acknowledge(...messages.filter((message) => !matches(message))).catch(() => {});
+    this.acknowledge(...messages.filter((message) => !matches(message)).map(deliveryOf)).catch(() => {});
     return messages.filter(matches);
   }
 

@@ -1,5 +1,5 @@
 import type { SubscriptionData } from '@batonmq/protocol';
-import type { Delivery } from '../message/received';
+import { propertyIn, type Buffered } from '../message/buffered';
 
 /**
  * Brokers filter by the hash of a tag, so the client must compare the tag itself.
@@ -8,8 +8,8 @@ import type { Delivery } from '../message/received';
 export function tagMatcher({
   expressionType,
   subString,
-}: SubscriptionData): ((message: Delivery) => boolean) | undefined {
+}: SubscriptionData): ((message: Pick<Buffered, 'properties'>) => boolean) | undefined {
   if (expressionType !== 'TAG' || ['', '*'].includes(subString.trim())) return undefined;
   const tags = new Set<string | undefined>(subString.split('||').map((tag) => tag.trim()));
-  return (message) => tags.has(message.tags);
+  return (message) => tags.has(propertyIn(message, 'TAGS'));
 }

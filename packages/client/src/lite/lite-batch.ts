@@ -6,8 +6,8 @@ import type { FailedMessages } from '../consumer/failed-messages';
 import { HandlerCall, type CallSettings } from '../consumer/handler-call';
 import { NonRetryableError } from '../consumer/retry-policy';
 import { ClientError, succeeded } from '../errors';
-import { ownCopyOf } from '../message/own-copy';
-import { sizeOf, toDelivery, unreadableBodyError } from '../message/received';
+import { sizeOf, unpack } from '../message/buffered';
+import { unreadableBodyError } from '../message/received';
 import type { Session } from '../session/session';
 import type { LiteDelivery, LiteHandler, SuspendError } from './options';
 
@@ -91,15 +91,15 @@ export class LiteBatch {
   private async handle(one: Leased, next: Leased | undefined): Promise<boolean> {
     const { session, handler, failures, topic, maxRetries, calls } = this.context;
     const { brokerName, liteTopic, body: storedBody } = one.message;
-    const message = { ...toDelivery(one.message, brokerName, session.host.compression), liteTopic };
+    const message = unpack({ ...one.message, extra: { liteTopic } }, session.host.compression);
     this.decompressedBytes = message.body === storedBody ? 0 : message.body.length;
 
     const call = new HandlerCall(calls, [message]);
     this.call = call;
     try {
       if (isCompressed(message)) throw unreadableBodyError();
-      if (message.attempt > maxRetries + 1) throw new NonRetryableError('its deliveries were not acknowledged in time');
-      await call.run((context) => handler(ownCopyOf(message), context));
+      if (message.reconsumeTimes > maxRetries) throw new NonRetryableError('its deliveries were not acknowledged in time');
+      await call.run(([delivery], context) => handler(delivery as LiteDelivery, context));
       if (call.isAbandoned) return this.postpone(0, one).then(() => false);
     } catch (error) {
       if (call.isAbandoned) {

@@ -1,6 +1,7 @@
 import { nodeCompression } from '@batonmq/host/internals';
 import { RecordEncoder, encodeBatch } from '@batonmq/message';
-import { decodeLazily, readDeliveries } from './received';
+import { decodeLazily, type Buffered } from './buffered';
+import { deliveryOf, readDeliveries } from './received';
 
 const MIB = 1024 * 1024;
 const COMPRESSED = 0x1;
@@ -43,4 +44,17 @@ it('a small message does not keep the whole network read in memory', () => {
   const read = Buffer.concat([response], 1 << 16);
   const [delivery] = decodeLazily(read.subarray(0, response.length), 'broker-a', nodeCompression);
   expect([delivery?.body.toString(), delivery?.body.buffer.byteLength]).toEqual(['paid', response.length]);
+});
+
+it('builds plain objects that share no memory, from a message that stays as it was', () => {
+  const [message] = [...decodeLazily(record(0, Buffer.from('paid')), 'broker-a', nodeCompression)] as [Buffered];
+  const stored = { ...message, properties: 'KEYS\u0001a  b\u0002TAGS\u0001new\u0002', extra: { value: 7 } };
+  const first = deliveryOf(stored);
+  const json = JSON.stringify(first);
+  expect({ ...first }).toMatchObject({ topic: 'orders', keys: ['a', 'b'], tags: 'new', attempt: 1, value: 7 });
+
+  first.body.fill(0);
+  (first.properties as Map<string, string>).clear();
+  const second = deliveryOf(stored);
+  expect([JSON.stringify(second), second.properties.size, second.body.buffer.byteLength]).toEqual([json, 2, 4]);
 });

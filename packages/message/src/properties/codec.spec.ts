@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { decodeProperties, encodeProperties } from './codec';
+import { decodeProperties, decodedPropertyOf, encodeProperties } from './codec';
 
 describe('properties text (21.23)', () => {
   it.each<[string, string, [string, string][]]>([
@@ -21,6 +21,22 @@ describe('properties text (21.23)', () => {
     ['nothing', '', []],
   ])('%s', (_name, text, expected) => {
     expect([...decodeProperties(text)]).toEqual(expected);
+  });
+
+  it('finds one property as in the decoded Map, also in a malformed text', () => {
+    const names = ['TAGS', 'TAGZ', 'KEYS', 'UNIQ_KEY', 'a'];
+    const parts = fc.array(fc.constantFrom(...names, ...names.map((name) => `\u0002${name}\u0001`), '\u0001', '\u0002'));
+    fc.assert(
+      fc.property(parts, fc.constantFrom(...names), (texts, name) => {
+        expect(decodedPropertyOf(texts.join(''), name)).toBe(decodeProperties(texts.join('')).get(name));
+      }),
+      { seed: 1, numRuns: 1000 },
+    );
+  });
+
+  it('does not take a name for a usual one that it resembles', () => {
+    const pairs = ['TAGZ', 'TAGS', 'TAGS2', 'TAG', 'UNIQ_KEX'].map((name): [string, string] => [name, name]);
+    expect([...decodeProperties(encodeProperties(pairs))]).toEqual(pairs);
   });
 
   it('round-trips', () => {

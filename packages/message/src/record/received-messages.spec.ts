@@ -107,3 +107,19 @@ describe('stored messages (21.22)', () => {
     );
   });
 });
+
+it('decodes a record alike, whatever topic and hosts the records before it have', () => {
+  const hostBytes = fc.constantFrom<4 | 16>(4, 16);
+  const given = fc.record({
+    topic: fc.constantFrom('T', 'U', 'TT', 'TU', 'é'),
+    bornHostBytes: hostBytes,
+    storeHostBytes: hostBytes,
+  });
+  const withAddress = fc.tuple(given, fc.nat(1)).map(([one, byte]) => record(one).fill(byte, 48, 49));
+  fc.assert(
+    fc.property(fc.array(withAddress), (records) => {
+      expect(decodeMessages(Buffer.concat(records))).toEqual(records.flatMap(decodeMessages));
+    }),
+    { seed: 1 },
+  );
+});

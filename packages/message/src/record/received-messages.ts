@@ -1,6 +1,5 @@
 import { decodeProperties } from '../properties/codec';
-import { RecordHeader } from './layout';
-import { messageAt } from './stored-message';
+import { RecordReader } from './record-reader';
 
 /** A stored message as clients receive it (remoting.md 13). Timestamps are epoch milliseconds. */
 export interface ReceivedMessage {
@@ -31,24 +30,24 @@ export interface ReceivedMessage {
  */
 export function decodeMessages(bytes: Buffer): ReceivedMessage[] {
   const messages: ReceivedMessage[] = [];
-  const header = new RecordHeader();
-  for (let at = 0; header.read(bytes, at, bytes.length - at) > 0; at += header.size) {
-    const stored = messageAt(header, bytes, at);
+  const reader = new RecordReader(bytes);
+  const { header } = reader;
+  while (reader.next()) {
     messages.push({
-      topic: stored.topic,
-      queueId: stored.queueId,
-      queueOffset: stored.queueOffset,
-      physicalOffset: stored.physicalOffset,
-      flag: stored.flag,
-      sysFlag: stored.sysFlag,
-      bornTimestamp: stored.bornTimestamp,
-      storeTimestamp: stored.storeTimestamp,
-      bornHost: `${stored.bornHost.host}:${stored.bornHost.port}`,
-      storeHost: `${stored.storeHost.host}:${stored.storeHost.port}`,
-      preparedTransactionOffset: stored.preparedTransactionOffset,
-      reconsumeTimes: stored.reconsumeTimes,
-      body: stored.body,
-      properties: decodeProperties(stored.properties),
+      topic: reader.topic,
+      queueId: header.queueId,
+      queueOffset: header.queueOffset,
+      physicalOffset: header.physicalOffset,
+      flag: reader.flag,
+      sysFlag: header.sysFlag,
+      bornTimestamp: reader.bornTimestamp,
+      storeTimestamp: header.storeTimestamp,
+      bornHost: reader.bornHost,
+      storeHost: reader.storeHost,
+      preparedTransactionOffset: reader.preparedTransactionOffset,
+      reconsumeTimes: reader.reconsumeTimes,
+      body: reader.body,
+      properties: decodeProperties(reader.properties),
     });
   }
   return messages;

@@ -34,11 +34,7 @@ export function decodeMessage(bytes: Buffer, at = 0): StoredMessage {
   const header = new RecordHeader();
   const size = header.read(bytes, at, bytes.length - at);
   if (size <= 0) throw new MessageError('NOT_A_RECORD', `no complete message record at byte ${at} of ${bytes.length}`);
-  return messageAt(header, bytes, at);
-}
 
-/** @param header the decoded header of the complete record at `at` */
-export function messageAt(header: RecordHeader, bytes: Buffer, at: number): StoredMessage {
   const bornIp = (header.sysFlag & SYS_FLAG.bornHostV6) === 0 ? 4 : 16;
   const storeIp = (header.sysFlag & SYS_FLAG.storeHostV6) === 0 ? 4 : 16;
   const storeHost = at + 60 + bornIp;

@@ -383,6 +383,19 @@ export class QueueReader {
     if (!this.isReading(processQueue)) return;
     const dueMs = options.batchWaitMs ? session.host.clock.monotonicMs() + options.batchWaitMs : undefined;
     processQueue.add(dueMs === undefined ? entries : entries.map((entry) => ({ ...entry, dueMs })));
-    onReady(this);
+    if (result.hasMore) this.offerAfterNextPull();
+    else onReady(this);
+  }
+
+  /**
+   * Lets the broker read the next part of a backlog while the handlers run. Requests leave at the end of a tick, so
+   * with handlers in this tick, the client and the broker would each wait while the other one works.
+   */
+  private offerAfterNextPull(): void {
+    const { session, options, budget, onReady } = this.deps;
+    // An ordered queue pulls only when it is idle. Near its limit, the budget must know which handlers are really idle.
+    if (options.ordered || budget.spareBytes <= 0) return onReady(this);
+    const { timers } = session.host;
+    timers.endOfTick(() => timers.endOfTick(() => onReady(this)));
   }
 }

@@ -1,12 +1,12 @@
 import { valueIn } from './text';
 
 /** The names that nearly every message has, by their length. */
-const USUAL_NAMES: readonly (readonly string[] | undefined)[] = Object.assign([], {
-  4: ['TAGS', 'KEYS', 'WAIT'],
-  7: ['CLUSTER'],
-  8: ['UNIQ_KEY', 'TRACE_ON'],
-  10: ['MSG_REGION'],
-});
+const USUAL_NAMES: ReadonlyMap<number, readonly string[]> = new Map([
+  [4, ['TAGS', 'KEYS', 'WAIT']],
+  [7, ['CLUSTER']],
+  [8, ['UNIQ_KEY', 'TRACE_ON']],
+  [10, ['MSG_REGION']],
+]);
 
 /** Encodes each pair as `name 0x01 value 0x02`, like RocketMQ 5.2 and later. Omits undefined and empty values. */
 export function encodeProperties(
@@ -43,7 +43,7 @@ export function decodeProperties(text: string): Map<string, string> {
 
 /** A constant needs no allocation, and a Map need not compute its hash again. */
 function nameIn(text: string, start: number, end: number): string {
-  const usual = USUAL_NAMES[end - start];
+  const usual = USUAL_NAMES.get(end - start);
   if (usual !== undefined) for (const name of usual) if (text.startsWith(name, start)) return name;
   return text.slice(start, end);
 }

@@ -44,7 +44,7 @@ const ROWS = {
   official: { messages: 5000, topic: SENT, ours: SEND, peer: { program: 'official', mode: 'official' } },
 };
 
-const USAGE = `usage: node tools/bench/clients.mjs [--rounds 5] [--warm-up 5] [--bytes 1024] [--scale 1] [ROW...]
+const USAGE = `usage: node tools/bench/clients.mjs [--rounds 5] [--warm-up 8] [--bytes 1024] [--scale 1] [ROW...]
 rows: ${Object.keys(ROWS).join(', ')}; by default all
 --warm-up counts rounds, and --scale multiplies the messages of a round
 `;
@@ -137,7 +137,7 @@ async function benchClients(args) {
     allowPositionals: true,
     options: {
       rounds: { type: 'string', default: '5' },
-      'warm-up': { type: 'string', default: '5' },
+      'warm-up': { type: 'string', default: '8' },
       bytes: { type: 'string', default: '1024' },
       scale: { type: 'string', default: '1' },
       help: { type: 'boolean', default: false },
@@ -148,7 +148,10 @@ async function benchClients(args) {
     process.stderr.write(USAGE);
     return values.help ? 0 : 2;
   }
-  const rows = names.map((name) => ({ ...ROWS[name], messages: Math.ceil(ROWS[name].messages * Number(values.scale)) }));
+  const rows = names.map((name) => ({
+    ...ROWS[name],
+    messages: Math.ceil(ROWS[name].messages * Number(values.scale)),
+  }));
   const plan = { rounds: Number(values.rounds), warmUp: Number(values['warm-up']) };
 
   await withTemporaryDirectory('bench-clients', async (directory) => {

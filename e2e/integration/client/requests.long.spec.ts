@@ -20,7 +20,7 @@ async function startRequests(think = async (): Promise<void> => {}) {
   const groups = new TwoGroups(1, {}, [counter, ...capabilities]);
   const { cluster } = groups;
   await groups.start();
-  const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, order: false, topicFilterType: 'SINGLE_TAG' };
+  const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, order: false, topicSysFlag: 0 };
   const header = Requests.UpdateAndCreateTopic.header.encode({ topic, defaultTopic: 'TBW102', ...queues });
   for (const name of ['broker-a', 'broker-b']) await groups.invoke(name, RequestCode.UPDATE_AND_CREATE_TOPIC, header);
 

@@ -17,7 +17,7 @@ import type { Failure } from './retry-policy';
  */
 export class Dispatcher {
   private readonly ready = new Set<QueueReader>();
-  /** The members of `ready`, in the order of their turns. To move one within the Set would keep rebuilding its table. */
+  /** The members of `ready` in their order. Moving them within the Set would keep rebuilding its table. */
   private readonly turns: QueueReader[] = [];
   private readonly failed: FailedMessages;
   private readonly calls: CallSettings;

@@ -284,7 +284,9 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
     const header = Requests.PopMessage.response.header.of(succeeded(response, `popping ${topic}`));
     this.lateAcks.issued(brokerName, header.popTime);
     const messages = decodeMessages(Requests.PopMessage.response.body.of(response));
-    return withHandles(messages, header, brokerName).map(({ message, handle, reconsumeTimes }) => unpack(Object.assign(message, { reconsumeTimes, brokerName, extra: { handle } }), compression));
+    return withHandles(messages, header, brokerName).map(({ message, handle, reconsumeTimes }) =>
+      unpack(Object.assign(message, { reconsumeTimes, brokerName, extra: { handle } }), compression),
+    );
   }
 
   private dropUnreadable(messages: Popped[]): Popped[] {

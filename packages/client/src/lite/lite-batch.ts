@@ -98,7 +98,9 @@ export class LiteBatch {
     this.call = call;
     try {
       if (isCompressed(message)) throw unreadableBodyError();
-      if (message.reconsumeTimes > maxRetries) throw new NonRetryableError('its deliveries were not acknowledged in time');
+      if (message.reconsumeTimes > maxRetries) {
+        throw new NonRetryableError('its deliveries were not acknowledged in time');
+      }
       await call.run(([delivery], context) => handler(delivery as LiteDelivery, context));
       if (call.isAbandoned) return this.postpone(0, one).then(() => false);
     } catch (error) {

@@ -25,7 +25,9 @@ describe('properties text (21.23)', () => {
 
   it('finds one property as in the decoded Map, also in a malformed text', () => {
     const names = ['TAGS', 'TAGZ', 'KEYS', 'UNIQ_KEY', 'a'];
-    const parts = fc.array(fc.constantFrom(...names, ...names.map((name) => `\u0002${name}\u0001`), '\u0001', '\u0002'));
+    const parts = fc.array(
+      fc.constantFrom(...names, ...names.map((name) => `\u0002${name}\u0001`), '\u0001', '\u0002'),
+    );
     fc.assert(
       fc.property(parts, fc.constantFrom(...names), (texts, name) => {
         expect(decodedPropertyOf(texts.join(''), name)).toBe(decodeProperties(texts.join('')).get(name));

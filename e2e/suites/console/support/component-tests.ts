@@ -20,6 +20,15 @@ export function componentTests(scene: { readonly tab: Tab }): void {
     await soon('the match', async () => expect((await tab.rows('Users')).map(([name]) => name)).toEqual(['user-12']));
   });
 
+  it('sorts all pages of a table in both directions', async () => {
+    const { tab } = scene;
+    const users = tab.page.getByRole('table', { name: 'Users', exact: true });
+    for (const first of ['user-10', 'user-69', 'user-10']) {
+      await tab.click('User', users);
+      await soon('the first row', async () => expect((await tab.rows('Users'))[0]?.[0]).toBe(first));
+    }
+  });
+
   it('keeps a dialog open until its change has ended, to show the error', async () => {
     const { tab } = scene;
     let pending: Route | undefined;

@@ -33,6 +33,15 @@ export function topicTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
     await tab.check('topic');
   });
 
+  it('lets the server sort the topics', async () => {
+    const { tab } = scene;
+    await tab.page.goto('/topics');
+    for (const first of ['orders', 'clicks']) {
+      await tab.click('Messages', tab.page.getByRole('table', { name: 'Topics', exact: true }));
+      await soon('the first row', async () => expect((await tab.rows('Topics'))[0]?.[0]).toBe(first));
+    }
+  });
+
   it('creates, edits and deletes a topic', async () => {
     const { tab, cluster } = scene;
     const config = async () => (await cluster.admin.topics.configsOf('invoices', {}))[0]?.config;

@@ -96,12 +96,29 @@ export function compiledPrograms(artifacts: JavaArtifacts): Promise<string> {
 async function compile(artifacts: JavaArtifacts): Promise<string> {
   const classPath = await javaClassPath(artifacts);
   const sources = sourcesFor(artifacts);
-  const key = createHash('sha256').update(classPath).update(fingerprint(sources)).digest('hex').slice(0, 16);
+  // The binder needs Spring Boot 3.2, which cannot scan newer classes.
+  const release = artifacts.startsWith('spring-cloud-') ? '21' : '25';
+  const key = createHash('sha256')
+    .update(classPath + release)
+    .update(fingerprint(sources))
+    .digest('hex')
+    .slice(0, 16);
   const classes = join(cacheDirectory('java'), `${artifacts}-${key}.classes`);
   if (!existsSync(classes)) {
     const fresh = `${classes}.${process.pid}`;
     rmSync(fresh, { recursive: true, force: true });
-    const options = ['-d', fresh, '-cp', classPath, '-proc:none', '-nowarn', '-encoding', 'UTF-8'];
+    const options = [
+      '--release',
+      release,
+      '-d',
+      fresh,
+      '-cp',
+      classPath,
+      '-proc:none',
+      '-nowarn',
+      '-encoding',
+      'UTF-8',
+    ];
     await mustRun('javac', [...options, ...sources], { limitMs: JAVAC_LIMIT_MS });
     // A concurrent run may have compiled the same sources meanwhile.
     if (existsSync(classes)) rmSync(fresh, { recursive: true });

@@ -7,13 +7,13 @@ afterAll(removeTempRoots);
 
 const KIB = 1024;
 const SYNCED = { flushDiskType: 'SYNC_FLUSH', mappedFileSizeCommitLog: 1024 * KIB } as const;
-const isLog = (path) => path.includes('/commitlog/');
+const isLog = (path: string) => path.includes('/commitlog/');
 
 async function open(options = {}) {
   const host = nodeHost(silentLog);
   const disk = new FaultyFiles(host.files);
   const fixture = await Fixture.open(tempRoot(), { ...SYNCED, ...options }, { ...host, files: disk.files });
-  const put = (bytes) => fixture.put(message('T', 0, 'x'.repeat(bytes)));
+  const put = (bytes: number) => fixture.put(message('T', 0, 'x'.repeat(bytes)));
   const logWrites = () => disk.written.filter(({ path }) => isLog(path));
   const writtenEnd = () => Math.max(...logWrites().map(({ to }) => to));
   return { fixture, disk, put, logWrites, writtenEnd };

@@ -38,6 +38,7 @@ const JAVA_SEND = { program: 'BenchProducer', mode: 'send' };
 const ROWS = {
   Consumer: consumerRow('push', 200_000),
   BatchConsumer: consumerRow('batch', 200_000),
+  broadcast: consumerRow('broadcast', 200_000),
   SimpleConsumer: consumerRow('pop', 30_000),
   Producer: { messages: 30_000, topic: SENT, ours: SEND, peer: JAVA_SEND },
   autoBatch: { messages: 30_000, topic: SENT, ours: { ...SEND, autoBatch: true }, peer: JAVA_SEND },

@@ -78,9 +78,9 @@ export async function compare(options, say) {
   const { commit, ...machine } = environment();
   const isKept = (id) => ROW_IDS.includes(id) && !ids.includes(id);
   const kept = output === PUBLISHED ? Object.entries(readResults().rows).filter(([id]) => isKept(id)) : [];
-  const names = sides
-    .filter(({ id }) => isReported(id))
-    .map(({ id, name, role, version }) => ({ id, name, role, version }));
+  const reported = sides.filter(({ id }) => isReported(id));
+  const names = reported.map(({ id, name, role }) => ({ id, name, role }));
+  const versions = Object.fromEntries(reported.map(({ id, version }) => [id, version]));
   const results = { environment: machine, rounds, sides: names, rows: Object.fromEntries(kept) };
   const elapsed = () => `${(performance.now() / 60_000).toFixed(1).padStart(4)} min`;
   say(`${elapsed()} measuring ${ids.length} rows`);
@@ -95,6 +95,7 @@ export async function compare(options, say) {
     }
     results.rows[id] = {
       commit,
+      versions,
       sides: Object.fromEntries(Object.entries(measured).filter(([side]) => isReported(side))),
     };
     await writeResults(output.file, results);

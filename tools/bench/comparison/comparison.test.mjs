@@ -170,7 +170,7 @@ const batonmq = summary([90, 100, 110], 2);
 const RESULTS = {
   environment: { cores: 2, cpu: 'a CPU', memoryGb: 8 },
   rounds: 3,
-  sides: Object.entries(ROLES).map(([id, role]) => ({ id, name: id, role, version: '1' })),
+  sides: Object.entries(ROLES).map(([id, role]) => ({ id, name: id, role })),
   rows: {
     'three/send': { commit: 'def', sides: { batonmq, rocketmq: summary([50]), kafka: summary([200], 8, false) } },
     'three/single': { sides: { batonmq, rocketmq: summary([50]), kafka: summary([60]) } },
@@ -198,6 +198,19 @@ test('the tables show losses, spread, an unsteady rate, the main thread, the cei
 });
 
 const withRows = (rows) => ({ ...RESULTS, rows: { ...RESULTS.rows, ...rows } });
+
+test('a row from another run has the commit and the versions of that run', () => {
+  const measured = (commit, version) => ({
+    commit,
+    versions: { batonmq: version, rocketmq: '5', kafka: '4' },
+    sides: { batonmq },
+  });
+  const rows = { 'three/send': measured('new', '26'), 'one/send': measured('old', '24') };
+  assertIncludes(tables({ ...RESULTS, rows: { ...rows, 'sync/send': measured('old', '24') } }), [
+    '- Commit old; batonmq 24, rocketmq 5, kafka 4: all rows that are not named here.\n' +
+      '- Commit new; batonmq 26, rocketmq 5, kafka 4: `three/send`.',
+  ]);
+});
 
 const FIVE_TRIALS = { sides: { batonmq: outages(3000, 1000, 8500, 2000, 1500), kafka: { error: 'timeout' } } };
 

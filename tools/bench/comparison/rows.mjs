@@ -32,6 +32,7 @@ export const COLD_SECONDS = {
   longPoll: 18,
   pop: 15,
   timer: 9,
+  level: 6,
   transaction: 12,
   proxy: 27,
   client: 12,
@@ -43,6 +44,7 @@ export const COLD_SECONDS = {
 
 const KB = 1024;
 const CONCURRENT = { bytes: KB, connections: 4, inFlight: 64 };
+const SINGLE = { bytes: KB, connections: 1, inFlight: 1 };
 const BATCHES = { ...CONCURRENT, inFlight: 512, batch: 32 };
 const LARGE = { bytes: KB * KB, connections: 4, inFlight: 4 };
 
@@ -73,6 +75,28 @@ const securedSends = withShape(scenarios.securedLoad, CONCURRENT);
 const send = (open) => row('send', 'send', ['send'], open);
 const PLAIN_SENDS = send(allFour(CONCURRENT));
 const afterSends = (id, title, open, options = {}) => row(id, title, [], open, { warmedBy: PLAIN_SENDS, ...options });
+
+const FEATURES = [
+  afterSends('timer', 'send timer messages', both(withShape(timerLoad, CONCURRENT)), {
+    paths: ['timer'],
+    roundMs: 2000,
+  }),
+  afterSends('transaction', 'send and commit transactions', both(withShape(transactionLoad, CONCURRENT)), {
+    paths: ['transaction'],
+    roundMs: 2000,
+  }),
+  // Last, because its checkpoints delay retention.
+  row('pop', 'pop and acknowledge', ['pop'], both(popLoad), { roundMs: 2000 }),
+];
+
+/** How long after their due time messages reach a Java consumer, at a low and a high rate. */
+const latenessRows = (kind, title) =>
+  [100, 2000].map((perSecond) => {
+    const load = javaClientLoad(kind, 'paced', { perSecond });
+    const options = { paths: ['client', 'push', kind], isPaced: true, roundMs: 3000 };
+    const rate = perSecond.toLocaleString('en');
+    return afterSends(`late-${kind}-${perSecond}`, `lateness of ${title} at ${rate}/s`, both(load), options);
+  });
 
 const catchUp = (id, title, haFlowControlEnable) =>
   afterSends(id, title, both(withShape(scenarios.catchUpLoad, { haFlowControlEnable })), { maxRounds: 1 });
@@ -129,7 +153,7 @@ export const CONFIGURATIONS = [
   configuration('three', 'three replicas', THREE, [
     headline(PLAIN_SENDS),
     afterSends('offered', 'send at fixed rates', both(sweepLoad), { isPaced: true, isSweep: true }),
-    afterSends('single', 'send one at a time', allFour({ bytes: KB, connections: 1, inFlight: 1 })),
+    afterSends('single', 'send one at a time', allFour(SINGLE)),
     afterSends(
       'library',
       'send with a client library',
@@ -167,16 +191,7 @@ export const CONFIGURATIONS = [
       roundMs: 3000,
     }),
     ...LIVE_SHAPES.flatMap(liveRows),
-    afterSends('timer', 'send timer messages', both(withShape(timerLoad, CONCURRENT)), {
-      paths: ['timer'],
-      roundMs: 2000,
-    }),
-    afterSends('transaction', 'send and commit transactions', both(withShape(transactionLoad, CONCURRENT)), {
-      paths: ['transaction'],
-      roundMs: 2000,
-    }),
-    // Last, because its checkpoints delay retention.
-    row('pop', 'pop and acknowledge', ['pop'], both(popLoad), { roundMs: 2000 }),
+    ...FEATURES,
   ]),
   configuration(
     'recommended',
@@ -224,7 +239,11 @@ export const CONFIGURATIONS = [
     }),
   ]),
   configuration('sync', 'three replicas, `SYNC_FLUSH`', { ...THREE, properties: { flushDiskType: 'SYNC_FLUSH' } }, [
-    send(both(sends)),
+    headline(send(both(sends))),
+    afterSends('single', 'send one at a time', both(withShape(sendLoad, SINGLE)), { roundMs: 3000 }),
+    ...latenessRows('timer', 'timer messages'),
+    ...latenessRows('level', 'a delay level'),
+    ...FEATURES,
   ]),
   configuration('distant', 'three replicas, 2 ms round trip', { ...THREE, delayMs: 1 }, [
     send(both(withShape(scenarios.distantLoad, CONCURRENT))),

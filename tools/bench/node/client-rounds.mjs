@@ -95,6 +95,12 @@ const MODES = {
     return () => consumer.stop();
   },
 
+  async broadcast(command, round) {
+    const consumer = new Consumer({ ...memberOf(command), broadcast: true, from: 'first' }, round.consume);
+    await consumer.start();
+    return () => consumer.stop();
+  },
+
   async batch(command, round) {
     const consumer = new BatchConsumer(memberOf(command), (messages) => messages.forEach(round.consume));
     await consumer.start();

@@ -1,6 +1,6 @@
 // The cost per message in docs/evaluation/capacity.md.
 import { table } from '../../documents.mjs';
-import { METRICS, OURS, figure, rowsOf } from './results.mjs';
+import { METRICS, OURS, figure, list, rowsOf } from './results.mjs';
 
 const WORKLOADS = {
   'three/send': 'send 1 KB, 64 in flight',
@@ -21,9 +21,9 @@ export function costPerMessage(results) {
     const masterUs = summary?.cpuUs?.mainThread;
     return masterUs ? [[title, ...[masterUs, METRICS.slaveCpu.of(summary), 1e6 / masterUs].map(figure)]] : [];
   });
-  const { name, version } = results.sides.find(({ id }) => id === OURS);
+  const versions = new Set(Object.keys(WORKLOADS).flatMap((id) => results.rows[id]?.versions?.[OURS] ?? []));
   return [
-    `**Measured** with ${name} ${version}. The last column is **extrapolated**: the rate at which the master's event loop fills one core.`,
+    `**Measured** with BatonMQ ${list([...versions])}. The last column is **extrapolated**: the rate at which the master's event loop fills one core.`,
     table(['workload', "master's event loop, µs", 'each slave, µs', 'messages per second'], lines),
   ].join('\n\n');
 }

@@ -45,6 +45,12 @@ const TITLES = {
   'one/grpc-consume': { en: 'Send and consume with gRPC, one replica', zh: 'gRPC 发送并消费，单副本' },
   'one/queues': { en: 'Send to 10,000 queues, one replica', zh: '发送到 10,000 个队列，单副本' },
   'sync/send': { en: 'Send with `SYNC_FLUSH`, the default', zh: '发送，`SYNC_FLUSH`（默认配置）' },
+  'sync/single': { en: 'Send one at a time with `SYNC_FLUSH`', zh: '逐条同步发送，`SYNC_FLUSH`' },
+  'sync/timer': { en: 'Send timer messages with `SYNC_FLUSH`', zh: '发送定时消息，`SYNC_FLUSH`' },
+  'sync/transaction': { en: 'Send and commit transactions with `SYNC_FLUSH`', zh: '发送并提交事务消息，`SYNC_FLUSH`' },
+  'sync/pop': { en: 'Pop and acknowledge with `SYNC_FLUSH`', zh: 'Pop 消费并确认，`SYNC_FLUSH`' },
+  'lite/grpc': { en: 'Send and consume 2,000 lite topics with gRPC', zh: 'gRPC 发送并消费 2,000 个轻量主题' },
+  'sql/consume': { en: 'Consume a backlog with an SQL filter', zh: '使用 SQL 过滤消费积压消息' },
   'distant/send': { en: 'Send with 2 ms between replicas', zh: '发送，副本间往返 2 毫秒' },
 };
 

@@ -1,6 +1,7 @@
-// Reads results: { environment, rounds, sides: [{ id, name, role, version }], rows: { [id]: { commit, sides } }
-// }. A row's `sides` has a summary (see summary.mjs) or { error } for the id of each side that took part. For a
-// failover it has { trials }, a list of summaries, in place of one.
+// Reads results: { environment, rounds, sides: [{ id, name, role }], rows: { [id]: { commit, versions, sides } } }.
+// Rows can come from different runs, so each has the `versions` of its run, by side. A row's `sides` has a summary (see
+// summary.mjs) or { error } for the id of each side that took part. For a failover it has { trials }, a list of
+// summaries, in place of one.
 import { number } from '../../documents.mjs';
 import { median } from '../../statistics.mjs';
 import { CONFIGURATIONS } from '../rows.mjs';

@@ -15,6 +15,7 @@ import {
   systemsOf,
   trialsText,
 } from './results.mjs';
+import { settingOf } from './setting.mjs';
 
 const { rate, p99, outage, cpu, memory, backlog } = METRICS;
 
@@ -60,18 +61,6 @@ const CEILING_COLUMNS = [
   ['BatonMQ reaches', (sides) => `${figure(Math.round((100 * rate.of(sides[OURS])) / rate.of(sides.bare)))} %`],
 ];
 
-function setting(results, rows) {
-  const { cores, cpu: model, memoryGb } = results.environment;
-  const commits = [...new Set(rows.flatMap(({ commit }) => commit ?? []))].join(', ');
-  const versions = systemsOf(results).map(({ name, version }) => `${name} ${version}`);
-  const missing = rows.filter(({ id }) => !(id in results.rows)).map(({ id }) => `\`${id}\``);
-  return [
-    `Commit ${commits || 'n/a'}; ${versions.join(', ')}; ${cores} cores (${model}), ${memoryGb} GB.\n` +
-      "**Bold figures are better than BatonMQ's by more than the noise.** An empty cell was not measured.",
-    ...(missing.length > 0 ? [`**Missing rows:** ${missing.join(', ')}.`] : []),
-  ];
-}
-
 export function tables(results) {
   const rows = rowsOf(results);
   const columns = (metric, text) =>
@@ -86,7 +75,7 @@ export function tables(results) {
   const forMemory = loads.filter(({ id }) => ['three/send', 'three/64kb', 'one/grpc-send', 'one/queues'].includes(id));
   const cpuColumns = [...columns(cpu), ["BatonMQ's main thread", (sides) => mainThreadText(sides[OURS])]];
   return [
-    ...setting(results, rows),
+    ...settingOf(results),
     '### Messages per second',
     `The median of up to ${results.rounds} rounds, ± half their range. † marks a rate that was still rising, or a JVM that was still compiling, when the warm-up reached its limit.`,
     tableOf(saturating, columns(rate, rateText)),

@@ -6,7 +6,7 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.MessageExt;
 
-/** Each {@link ClientRound} reads a backlog with a new push consumer. The modes are push, batch and pop. */
+/** Each {@link ClientRound} reads a backlog with a new push consumer. The modes are push, batch, broadcast and pop. */
 public final class BenchConsumer {
     private static final int BATCH_SIZE = 32;
 
@@ -24,9 +24,10 @@ public final class BenchConsumer {
         consumer.subscribe(command.text("topic"), "*");
         if (command.text("mode").equals("batch")) {
             consumer.setConsumeMessageBatchMaxSize(BATCH_SIZE);
+        } else if (command.text("mode").equals("broadcast")) {
+            Receiving.set(consumer, "setMessageModel", "BROADCASTING");
         } else if (command.text("mode").equals("pop")) {
-            // This is not in the client 4.9, for which all programs are compiled, too.
-            DefaultMQPushConsumer.class.getMethod("setClientRebalance", boolean.class).invoke(consumer, false);
+            Receiving.set(consumer, "setClientRebalance", false);
         }
 
         consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {

@@ -10,7 +10,10 @@ import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 
-/** {@link BenchRounds} with DefaultMQProducer and DefaultMQPushConsumer. The argument timeoutMs is optional. */
+/**
+ * {@link BenchRounds} with DefaultMQProducer and DefaultMQPushConsumer. Optional arguments: timeoutMs; delayLevel, which must be the level of
+ * delayMs. With delayMs alone, it sends timer messages.
+ */
 public final class RemotingBench {
     private static final int DEFAULT_TIMEOUT_MS = 3000;
 
@@ -19,11 +22,13 @@ public final class RemotingBench {
 
     public static void main(String[] args) {
         Options options = new Options(args);
-        int timeoutMs = options.number("timeoutMs", DEFAULT_TIMEOUT_MS);
-        Program.run(() -> new BenchRounds(options).serve((namesrv, topic, listener) -> open(namesrv, topic, listener, timeoutMs)));
+        Program.run(() -> new BenchRounds(options).serve((namesrv, topic, listener) -> open(namesrv, topic, listener, options)));
     }
 
-    private static BenchRounds.Client open(String namesrv, String topic, Consumer<ByteBuffer> listener, int timeoutMs) throws Exception {
+    private static BenchRounds.Client open(String namesrv, String topic, Consumer<ByteBuffer> listener, Options options) throws Exception {
+        int timeoutMs = options.number("timeoutMs", DEFAULT_TIMEOUT_MS);
+        int delayLevel = options.number("delayLevel", 0);
+        int delayMs = options.number("delayMs", 0);
         // Clients with the same instance name would share their name servers.
         String instance = topic + "-" + namesrv.replaceAll("\\W", "-");
         DefaultMQProducer producer = new DefaultMQProducer(topic);
@@ -48,7 +53,14 @@ public final class RemotingBench {
         return new BenchRounds.Client() {
             @Override
             public void send(byte[] body) throws Exception {
-                SendStatus status = producer.send(new Message(topic, body)).getSendStatus();
+                Message message = new Message(topic, body);
+                if (delayLevel > 0) {
+                    message.setDelayTimeLevel(delayLevel);
+                } else if (delayMs > 0) {
+                    // The client 4.9, for which all programs are compiled too, has no setter for this.
+                    message.getProperties().put("TIMER_DELAY_MS", Integer.toString(delayMs));
+                }
+                SendStatus status = producer.send(message).getSendStatus();
                 if (status != SendStatus.SEND_OK) {
                     throw new IllegalStateException(status.name());
                 }

@@ -19,7 +19,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Runs timed rounds with a client library, against any number of clusters. Arguments: threads, bodyBytes. Commands on standard input:
+ * Runs timed rounds with a client library, against any number of clusters. Arguments: threads, bodyBytes; delayMs, if the library
+ * delays its messages. Commands on standard input:
  *
  * <pre>
  * open ADDRESS TOPIC MODE PER_SECOND   event: result
@@ -29,8 +30,8 @@ import java.util.function.Consumer;
  *
  * <p>In mode {@code send}, the threads send in a closed loop. In mode {@code consume} they also wait while a push consumer is far behind, and
  * consumed messages are counted. In mode {@code paced}, sends follow a fixed schedule, and latency is from the scheduled time to the consumer,
- * so a stall counts for every message that it delays. In mode {@code retry}, a failed send is repeated for up to a minute. Otherwise
- * it fails its command, whose result then has the field {@code error}.
+ * so a stall counts for every message that it delays. It does not include delayMs. In mode {@code retry}, a failed send is repeated for up to
+ * a minute. Otherwise it fails its command, whose result then has the field {@code error}.
  */
 final class BenchRounds {
     interface Client extends AutoCloseable {
@@ -50,12 +51,14 @@ final class BenchRounds {
     private final Map<String, Load> loads = new HashMap<>();
     private final int threads;
     private final int bodyBytes;
+    private final long delayNanos;
     private final ExecutorService pool;
     private final AtomicLong ids = new AtomicLong();
 
     BenchRounds(Options options) {
         threads = options.number("threads");
         bodyBytes = options.number("bodyBytes");
+        delayNanos = options.number("delayMs", 0) * 1_000_000L;
         pool = Executors.newFixedThreadPool(threads);
     }
 
@@ -99,7 +102,7 @@ final class BenchRounds {
         private final boolean consumes;
         private final boolean retries;
         private final int perSecond;
-        /** The scheduled time of each message of this round that has not been consumed, by id. */
+        /** When each message of this round that has not been consumed was due, by id. */
         private final Map<Long, Long> unconsumed = new ConcurrentHashMap<>();
         private final Queue<Long> micros = new ConcurrentLinkedQueue<>();
         private final AtomicLong consumed = new AtomicLong();
@@ -130,7 +133,7 @@ final class BenchRounds {
                 sender.get();
             }
             long sent = System.nanoTime();
-            while (!unconsumed.isEmpty() && System.nanoTime() - sent < DRAIN_NANOS) {
+            while (!unconsumed.isEmpty() && System.nanoTime() - sent < delayNanos + DRAIN_NANOS) {
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
             if (perSecond > 0) {
@@ -170,7 +173,7 @@ final class BenchRounds {
         private void send(long scheduled) throws Exception {
             long id = ids.incrementAndGet();
             if (consumes) {
-                unconsumed.put(id, scheduled);
+                unconsumed.put(id, scheduled + delayNanos);
             }
             while (true) {
                 try {
@@ -187,9 +190,9 @@ final class BenchRounds {
 
         private void onMessage(ByteBuffer body) {
             long id = body.getLong(0);
-            unconsumed.computeIfPresent(id, (key, scheduled) -> {
+            unconsumed.computeIfPresent(id, (key, due) -> {
                 if (perSecond > 0) {
-                    record(scheduled);
+                    record(due);
                 }
                 lastConsumed = System.nanoTime();
                 consumed.incrementAndGet();

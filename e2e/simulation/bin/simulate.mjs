@@ -3,7 +3,8 @@ import { parseArgs } from 'node:util';
 import simulation from '../dist/index.js';
 import { startStallWatchdog } from './stall-watchdog.mjs';
 
-const { Coverage, deploymentMutants, detect, planReplication, planScenario, runScenario, workloads } = simulation;
+const { Coverage, deploymentMutants, detect, planReplication, planScenario, runScenario, withWorkloads, workloads } =
+  simulation;
 const LONG_RUN = 1000;
 const MUTANT_SEEDS = 200;
 const NAMES = workloads.map(({ name }) => name);
@@ -70,14 +71,9 @@ function parseOptions() {
 }
 
 function planOf(seed, { replication, only, trace }) {
-  const plan = replication ? planReplication(seed) : planScenario(seed);
-  const required = workloads.flatMap(({ name, requires }) => (requires && only?.includes(name) ? [requires] : []));
-  return {
-    ...plan,
-    workloads: only ?? plan.workloads,
-    settings: [...new Set([...plan.settings, ...required])],
-    cluster: { ...plan.cluster, ...(trace && { traceLevel: 'info', traceLimit: 1_000_000 }) },
-  };
+  const drawn = replication ? planReplication(seed) : planScenario(seed);
+  const plan = only ? withWorkloads(drawn, only) : drawn;
+  return { ...plan, cluster: { ...plan.cluster, ...(trace && { traceLevel: 'info', traceLimit: 1_000_000 }) } };
 }
 
 /** @returns whether everything passed */

@@ -1,6 +1,7 @@
 export { runScenario, type ScenarioReport } from './scenario/scenario';
 export { planScenario, withSiteRestart } from './scenario/deployment-plan';
 export { planFeatures, planReplication, withFaults, type ScenarioPlan } from './scenario/scenario-plan';
+export { withWorkloads } from './scenario/with-workloads';
 export { deploymentMutants } from './mutants/deployment-mutants';
 export { detect } from './mutants/detect';
 export { Coverage } from './scenario/coverage';

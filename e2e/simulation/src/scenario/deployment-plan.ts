@@ -54,7 +54,7 @@ const SLOW_SLAVE = { target: 'replica', how: 'slow' } as const;
 const WITHOUT_OLD_FILES = ['compaction', 'groups', 'users'];
 const WITH_DERIVED_STATE = ['timers', 'delay-levels', 'transactions', 'pop'];
 /** The workloads that check concurrent producers. */
-const AT_HIGH_RATE = ['replication', 'sends', 'timers', 'compaction', 'compaction'];
+export const AT_HIGH_RATE = ['replication', 'sends', 'timers', 'compaction', 'compaction'];
 
 /**
  * Draws features and faults as `planFeatures` does, and a deployment to run them on. The same seed always gives the

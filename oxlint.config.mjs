@@ -57,6 +57,7 @@ export default defineConfig({
         'typescript/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
       },
     },
+    { files: ['**/*.ts'], excludeFiles: ['packages/host/src/sleep.ts'], rules: { 'batonmq/no-own-sleep': 'error' } },
     { files: ['**/*.{ts,tsx}'], rules: moduleBoundaries() },
     { files: ['packages/*/test/**/*.ts'], rules: moduleBoundaries('type:world') },
     {

@@ -12,6 +12,11 @@ function forbid(messages) {
   };
 }
 
+const EXECUTOR = 'NewExpression[callee.name="Promise"] > ArrowFunctionExpression';
+/** `timers.after(ms, resolve)` */
+const TIMER =
+  'CallExpression[callee.property.name="after"][arguments.1.name="resolve"]:matches([callee.object.name="timers"], [callee.object.property.name="timers"])';
+
 export default {
   meta: { name: 'batonmq' },
   rules: {
@@ -28,6 +33,10 @@ export default {
         'Use core.state, which handles truncation: docs/internals/architecture.md, "Derived state".',
       'CallExpression > MemberExpression.callee[property.name="hold"]:matches([object.name="retention"], [object.property.name="retention"])':
         'Use core.state, which handles retention: docs/internals/architecture.md, "Derived state".',
+    }),
+    'no-own-sleep': forbid({
+      [`${EXECUTOR} > ${TIMER}, ${EXECUTOR} > UnaryExpression > ${TIMER}`]:
+        'Use sleep(timers, ms) of @batonmq/host/internals.',
     }),
     'no-raw-header-fields': forbid({
       'Identifier[name="extFields"], Literal[value="extFields"]':

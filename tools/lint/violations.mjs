@@ -58,6 +58,18 @@ const inSources = [
     code: `export const violation = (): unknown => globalThis.queueMicrotask;\n`,
   },
   {
+    project: 'raft',
+    rule: 'batonmq/no-own-sleep',
+    what: 'a promise around a timer',
+    code: `import type { Timers } from '@batonmq/host';\nexport const violation = (timers: Timers): Promise<void> => new Promise((resolve) => timers.after(1, resolve));\n`,
+  },
+  {
+    project: 'raft',
+    rule: 'batonmq/no-own-sleep',
+    what: 'a promise around a timer that is discarded with void',
+    code: `import type { Host } from '@batonmq/host';\nexport const violation = (host: Host): Promise<void> => new Promise((resolve) => void host.timers.after(1, resolve));\n`,
+  },
+  {
     project: 'broker',
     folder: 'capabilities/pop/',
     rule: 'batonmq/no-own-recovery',

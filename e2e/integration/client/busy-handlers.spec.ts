@@ -1,5 +1,6 @@
 import { Consumer, LiteConsumer, PullConsumer } from '@batonmq/client';
 import type { Host } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import { EXCLUSIVE, PARENT, liteFixture } from '../broker/lite-topics/fixture';
 import { clientFixture, recordingLog } from '../support/client-fixture';
 
@@ -37,7 +38,7 @@ describe('synchronous work on a backlog yields to the event loop', () => {
     });
     consumer.pause();
     await run(consumer.start());
-    await run(new Promise<void>((resolve) => host.timers.after(2000, resolve)));
+    await run(sleep(host.timers, 2000));
     consumer.resume();
     await until(() => counts.total === 24);
     expect(counts.longestRow).toBeLessThanOrEqual(2);

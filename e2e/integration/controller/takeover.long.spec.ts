@@ -1,3 +1,4 @@
+import { sleep } from '@batonmq/host/internals';
 import { RequestCode } from '@batonmq/remoting';
 import { allowErrorLogs } from '../support/error-logs';
 import { Group, type BrokerNode } from '../support/replica-group';
@@ -111,7 +112,7 @@ describe.each([
       const startMs = clock.monotonicMs();
       const end = store.log.dispatchedOffset();
       store.log.dispatchedOffset = () => Math.min(end, Math.floor((clock.monotonicMs() - startMs) / 1000));
-      store.whenDispatched = () => new Promise((resolve) => void timers.after(60_000, resolve));
+      store.whenDispatched = () => sleep(timers, 60_000);
     }
     const { masterEpoch } = cluster.groupState()!;
     group.master.kill();
@@ -123,7 +124,7 @@ describe.each([
 it('the only candidate is given more time after each attempt', async () => {
   const group = await started(DEFAULTS, 2);
   const { store, core } = group.slave.service!;
-  store.whenDispatched = () => new Promise((resolve) => void core.host.timers.after(12_000, resolve));
+  store.whenDispatched = () => sleep(core.host.timers, 12_000);
   group.master.kill();
   await group.cluster.until('a master serves', 30_000, () => group.cluster.master !== undefined);
   expect(group.count('Orders')).toBe(5);

@@ -8,6 +8,7 @@ import {
   type MessageHandler,
 } from '@batonmq/client';
 import { silentLog } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import { SimulatedCluster, type SimulatedClusterOptions } from '@batonmq/testing';
 import { settle } from './traffic';
 
@@ -50,7 +51,7 @@ export async function clientFixture(
     admin,
     run,
     until: (condition: () => boolean) => cluster.until(String(condition), 120_000, condition),
-    sleep: (ms: number) => new Promise<void>((resolve) => client.host.timers.after(ms, resolve)),
+    sleep: (ms: number) => sleep(client.host.timers, ms),
     send: (...bodies: string[]) => run(producer.sendBatch(bodies.map((body) => ({ topic: 'orders', body })))),
     committed: (queueId = 0) => cluster.master?.service?.core.offsets.query('orders', 'billing', queueId),
     async deadLetters() {

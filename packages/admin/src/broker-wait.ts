@@ -1,5 +1,6 @@
 import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
 import { codeOf, textOf } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import { DEFAULT_TOPIC } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
@@ -131,7 +132,7 @@ export class BrokerWait {
         if (obstacle === undefined || host.clock.monotonicMs() >= this.deadlineMs) return;
         if (!this.announced.has(obstacle.what)) this.announce(obstacle);
         this.announced.add(obstacle.what);
-        await new Promise<void>((resolve) => void host.timers.after(POLL_MS, resolve));
+        await sleep(host.timers, POLL_MS);
       }
     } finally {
       release?.();

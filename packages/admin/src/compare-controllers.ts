@@ -1,4 +1,5 @@
 import type { Timers } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import type { ControllerAdmin, ControllerMetadata } from './controller-admin';
 
 /** How the controllers' states compare with that of one of them, at one index of their log. Lists hold addresses. */
@@ -43,7 +44,7 @@ export async function compareControllers(
     for (let attempt = 1; ; attempt++) {
       const digest = await admin.stateDigest(address, index);
       if (digest !== undefined || attempt === ATTEMPTS || metadata.controllerLeaderId !== selfId) return digest;
-      await new Promise<void>((resolve) => void timers.after(RETRY_MS, resolve));
+      await sleep(timers, RETRY_MS);
     }
   };
   const members = usable.filter((one) => one === reference || sharesLog(one.metadata, reference.metadata));

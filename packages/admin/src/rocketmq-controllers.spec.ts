@@ -1,4 +1,5 @@
 import { Session } from '@batonmq/client/internals';
+import { sleep } from '@batonmq/host/internals';
 import { RemotingServer, RequestCode, ResponseCode, readJson, writeJson, type Peer } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';
 import { AdminRpc } from './admin-rpc';
@@ -36,7 +37,7 @@ class Reference {
       return { code: id < 0 ? CONTROLLER_MASTER_NOT_AVAILABLE : SUCCESS };
     });
     server.handle(RequestCode.CONTROLLER_ALTER_SYNC_STATE_SET, async ({ body }) => {
-      await new Promise<void>((resolve) => host.timers.after(CHANGE_MS, resolve));
+      await sleep(host.timers, CHANGE_MS);
       const { syncStateSet } = readJson(body as Buffer) as { syncStateSet: number[] };
       const dead = syncStateSet.filter((id) => id !== this.masterId && !this.living.has(id));
       if (dead.length > 0) return { code: CONTROLLER_BROKER_NOT_ALIVE, remark: `replicas {${dead}} don't alive` };

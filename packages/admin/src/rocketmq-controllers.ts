@@ -1,4 +1,5 @@
 import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
+import { sleep } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, ResponseCode, type ExtFields } from '@batonmq/remoting';
 import type { AdminRpc } from './admin-rpc';
@@ -136,7 +137,7 @@ export class RocketMqControllers {
           hint: 'are these controllers in the controllerAddr of the brokers?',
         });
       }
-      await new Promise<void>((resolve) => timers.after(POLL_MS, resolve));
+      await sleep(timers, POLL_MS);
     }
   }
 

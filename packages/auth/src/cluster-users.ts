@@ -1,4 +1,5 @@
 import { errorFields, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import type { ControlledGroup } from './cluster-scope';
 import type { Account, Accounts } from './directory';
@@ -153,7 +154,7 @@ export class ClusterUsers implements Accounts, Lifecycle {
     const loadMs = this.known.flatMap(({ tables }) => tables).reduce((sum, table) => sum + table.loadMs, 0);
     const pauseMs = Math.min(Math.max(MIN_PAUSE_MS, loadMs / CPU_SHARE), this.source.periodMs);
     const waitMs = this.lastFetchMs + pauseMs - this.host.clock.monotonicMs();
-    if (waitMs > 0) await new Promise<void>((resolve) => void this.host.timers.after(waitMs, resolve));
+    if (waitMs > 0) await sleep(this.host.timers, waitMs);
   }
 
   private async fetchAll(): Promise<void> {

@@ -1,3 +1,4 @@
+import { sleep } from '@batonmq/host/internals';
 import { pair } from '@batonmq/message';
 import { fileName } from '../src/format/file-name';
 import {
@@ -166,7 +167,7 @@ describe('a truncation of dispatched records', () => {
     const release = node.holdSyncs(CHECKPOINT);
 
     node.store.log.setConfirmOffset(node.store.log.maxOffset());
-    node.store.beforeTruncate(() => new Promise((resolve) => node.host.timers.after(1, resolve)));
+    node.store.beforeTruncate(() => sleep(node.host.timers, 1));
     const truncated = truncate();
     await node.pass(PERIOD_MS);
     expect(node.letters()).toBe('abcdefg');

@@ -10,6 +10,7 @@ import {
   type Options,
 } from '@batonmq/config';
 import { errorFields, startAll, type Host, type Lifecycle } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { auditChanges } from '@batonmq/protocol';
 import { RequestRouter, ResponseCode, type LocalServer, type Peer } from '@batonmq/remoting';
@@ -251,7 +252,7 @@ export class Broker implements Lifecycle {
         return await this.start();
       } catch (error) {
         report(error);
-        await new Promise<void>((resolve) => void timers.after(START_OVER_RETRY_MS, resolve));
+        await sleep(timers, START_OVER_RETRY_MS);
       }
     }
   }

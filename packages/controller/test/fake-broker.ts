@@ -1,5 +1,5 @@
 import type { Cancel, Host } from '@batonmq/host';
-import type { Watchdog } from '@batonmq/host/internals';
+import { sleep, type Watchdog } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import {
   RemotingClient,
@@ -218,6 +218,6 @@ export async function eventually<T>(
     const value = await condition();
     if (value !== undefined && value !== false) return value as T;
     if (host.clock.monotonicMs() > untilMs) throw new Error(`timed out waiting until ${what}`);
-    await new Promise<void>((resolve) => void host.timers.after(5, resolve));
+    await sleep(host.timers, 5);
   }
 }

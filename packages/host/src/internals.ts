@@ -46,6 +46,7 @@ export { resolveAhead, resolveServers } from './resolve';
 export { isScopeEnded } from './scope';
 export { SharedTask } from './shared-task';
 export { shellQuoted, shellWord } from './shell-word';
+export { sleep } from './sleep';
 export { SyncQueue, replaceFile, replacing, type SyncSteps } from './sync-queue';
 export {
   TaskScheduler,

@@ -1,5 +1,6 @@
 import { BatonError, codeOf, errorFields } from './errors';
 import type { Cancel, FixedText, Host, Timers } from './host';
+import { sleep } from './sleep';
 
 /** Thrown into work that has outlived its {@link Scope}. */
 class ScopeEnded extends BatonError<'SCOPE_ENDED'> {}
@@ -100,7 +101,7 @@ export class Scope {
 
   /** @throws BatonError SCOPE_ENDED as soon as the scope ends */
   sleep(delayMs: number): Promise<void> {
-    return this.wait(new Promise((resolve) => void this.timers.after(delayMs, resolve)));
+    return this.wait(sleep(this.timers, delayMs));
   }
 
   /** Runs `task` in the background, unless the scope has ended. A failure before the end is logged as a warning. */

@@ -1,4 +1,5 @@
 import type { Lifecycle } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import type { MembershipChange } from './core/configuration';
 import type { Member } from './core/types';
 import type { RaftError } from './errors';
@@ -189,7 +190,7 @@ export class RaftNode implements Lifecycle {
       } catch (error) {
         const { because } = error as Partial<RaftError>;
         if (because !== 'not-caught-up' || clock.monotonicMs() >= deadlineMs) throw error;
-        await new Promise<void>((resolve) => timers.after(CATCH_UP_POLL_MS, resolve));
+        await sleep(timers, CATCH_UP_POLL_MS);
       }
     }
   }

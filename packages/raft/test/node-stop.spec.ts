@@ -1,3 +1,4 @@
+import { sleep } from '@batonmq/host/internals';
 import type { RaftNode } from '../src/index';
 import { DrivenNode } from './driven-node';
 import { settle } from './settle';
@@ -87,7 +88,7 @@ describe('stop', () => {
   it('waits for a transport that is still starting, and leaves no timer', async () => {
     const startMs = 10;
     const n1 = new DrivenNode();
-    n1.transport.start.mockReturnValue(new Promise((resolve) => n1.time.host.timers.after(startMs, resolve)));
+    n1.transport.start.mockReturnValue(sleep(n1.time.host.timers, startMs));
     void n1.node.start();
     await settle();
 

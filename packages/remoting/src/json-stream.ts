@@ -1,4 +1,5 @@
 import type { Timers } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 
 /** An object to serialize. A function member is a lazy table: it returns `[key, value]` rows. */
 export type JsonContent = Readonly<Record<string, unknown>>;
@@ -43,7 +44,7 @@ export async function* chunksPerTick(
     yield Buffer.from(gathered.join(''), 'utf8');
     gathered = [];
     work = 0;
-    await new Promise<void>((resolve) => timers.after(0, resolve));
+    await sleep(timers, 0);
   }
   yield Buffer.from(gathered.join(''), 'utf8');
 }

@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { TaskScheduler, type Steps } from '@batonmq/host/internals';
+import { TaskScheduler, sleep, type Steps } from '@batonmq/host/internals';
 import { payerOfInput } from './client-memory';
 import { isResponse, whenAnswered, type RemotingCommand } from './command';
 import { MAX_SYNC_JSON_BYTES, looksLikeJson, preparseJson } from './json';
@@ -103,7 +103,7 @@ export class LargeBodyParser {
     const { memory, host } = this;
     for (let waitedMs = 0; waitedMs < MAX_WAIT_MS && isWanted(); waitedMs += WAIT_MS) {
       if (memory.usedBy(user) <= BUSY_SHARE * memory.capacity) return;
-      await new Promise<void>((resolve) => void host.timers.after(WAIT_MS, resolve));
+      await sleep(host.timers, WAIT_MS);
     }
   }
 

@@ -1,4 +1,5 @@
 import { parseAddress, type Host } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import { RemotingError } from './errors';
 import type { RemotingPeer } from './remoting-peer';
 
@@ -62,7 +63,7 @@ export class SilentConnections {
   private async watch(remote: string, suspects: Suspects): Promise<void> {
     this.suspects.set(remote, suspects);
     while (suspects.size > 0) {
-      const interval = this.sleep(PROBE_INTERVAL_MS);
+      const interval = sleep(this.host.timers, PROBE_INTERVAL_MS);
       const sourceIp = await this.probe(remote);
       for (const peer of suspects.keys()) recordProbe(suspects, peer, sourceIp);
       if (sourceIp !== undefined) await this.resetSilent(remote, suspects);
@@ -105,16 +106,12 @@ export class SilentConnections {
   private async resetAfterGrace(peer: WatchedPeer, isSuspect: () => boolean): Promise<boolean> {
     for (let waitedMs = 0; waitedMs < MAX_GRACE_MS; waitedMs += GRACE_MS) {
       const { lastReceivedMs } = peer;
-      await this.sleep(GRACE_MS);
+      await sleep(this.host.timers, GRACE_MS);
       if (peer.closed || !isSuspect()) return false;
       if (peer.lastReceivedMs === lastReceivedMs) break;
     }
     peer.discard(new RemotingError('CONNECTION_CLOSED', `${peer.remote} answers only on new connections`));
     return true;
-  }
-
-  private sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.host.timers.after(ms, resolve));
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Host } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import { Requests, parsePopHandle, withHandles, markedTopic, type PoppedMessage } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import { Producer } from '@batonmq/client';
@@ -84,7 +85,7 @@ class PopConsumer {
     for (let tried = 0; tried < ACK_ATTEMPTS; tried += 1) {
       const response = await this.responseTo(one, handle, RequestCode.ACK_MESSAGE);
       if (response !== undefined) return response.code === 0;
-      await new Promise<void>((resolve) => void this.host.timers.after(PAUSE_MS, resolve));
+      await sleep(this.host.timers, PAUSE_MS);
     }
     return false;
   }

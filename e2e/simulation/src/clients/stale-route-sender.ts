@@ -1,5 +1,5 @@
 import { parseAddress, type Host } from '@batonmq/host';
-import type { HostAndPort } from '@batonmq/host/internals';
+import { sleep, type HostAndPort } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { FrameReader, RemotingClient, RequestCode, readJson, writeJson, type RemotingCommand } from '@batonmq/remoting';
 import { parseOffsetMessageId } from '@batonmq/message';
@@ -114,7 +114,7 @@ export class StaleRouteSender {
       this.open += 1;
       await this.send(key);
       this.open -= 1;
-      await new Promise<void>((resolve) => void this.host.timers.after(this.pauseMs, resolve));
+      await sleep(this.host.timers, this.pauseMs);
     }
   }
 

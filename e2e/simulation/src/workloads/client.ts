@@ -1,5 +1,5 @@
 import { Consumer, Producer, PullConsumer, SimpleConsumer } from '@batonmq/client';
-import type { Host } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import { expectDeadLetters } from '../clients/dead-letters';
 import { TestTopic } from '../clients/test-topic';
 import type { ModelMessage } from '../model/message-model';
@@ -27,7 +27,7 @@ export const clientPush: Workload = {
     await new Consumer({ ...options, ...limits, from: 'first' }, async ({ body }) => {
       const consumption = model.deliver(body);
       const { number } = consumption.message;
-      if (number % 7 === 3) await sleep(options, SLOW_MS);
+      if (number % 7 === 3) await sleep(options.host.timers, SLOW_MS);
       if (number % 7 === 1) {
         expectDeadLetter(consumption);
       } else if (number % 7 !== 2 || consumption.failures > 0) {
@@ -35,7 +35,7 @@ export const clientPush: Workload = {
       }
       consumption.failures++;
       if (number % 3 === 0) throw new Error('handler failure (simulated)');
-      await (number % 3 === 1 ? new Promise(() => {}) : sleep(options, 2 * HANDLER_TIMEOUT_MS));
+      await (number % 3 === 1 ? new Promise(() => {}) : sleep(options.host.timers, 2 * HANDLER_TIMEOUT_MS));
     }).start();
     produce(topic);
   },
@@ -64,7 +64,7 @@ export const clientOrdered: Workload = {
         consumption.failures++;
         if (message.number % 2 === 0) throw new Error('handler failure (simulated)');
         busyQueues.add(queueId);
-        await sleep(ordered.options, HANDLER_TIMEOUT_MS + SLOW_MS);
+        await sleep(ordered.options.host.timers, HANDLER_TIMEOUT_MS + SLOW_MS);
         busyQueues.delete(queueId);
         return;
       }
@@ -109,9 +109,6 @@ export const clientPolling: Workload = {
     produce(topic);
   },
 };
-
-const sleep = ({ host }: { readonly host: Host }, delayMs: number): Promise<void> =>
-  new Promise((resolve) => host.timers.after(delayMs, resolve));
 
 async function subscribe(topic: TestTopic, role: string) {
   const group = `${topic.name}-${role}`;

@@ -1,5 +1,6 @@
 import { brokerConfig, defaultsOf, part, type Options } from '@batonmq/config';
 import { Scope, errorFields, type Cancel, type Host } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { checkLog } from '../check-log';
@@ -308,7 +309,7 @@ export class ClassicReplication implements ReplicaGroup {
           return;
         } catch (error) {
           this.host.log.error({ ...errorFields(error) }, 'failed to switch to the slave role; retrying');
-          await new Promise<void>((resolve) => void this.host.timers.after(RETRY_DELAY_MS, resolve));
+          await sleep(this.host.timers, RETRY_DELAY_MS);
         }
       }
     });

@@ -1,5 +1,5 @@
 import { textOf, type Host } from '@batonmq/host';
-import { resolveServers } from '@batonmq/host/internals';
+import { resolveServers, sleep } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingClient, type RemotingCommand } from '@batonmq/remoting';
 import { HaError } from '../errors';
@@ -86,7 +86,7 @@ export class ControllerClient {
       } catch (error) {
         reason = textOf(error);
       }
-      await this.delay(Math.min(RETRY_MS, left));
+      await sleep(this.host.timers, Math.min(RETRY_MS, left));
     }
   }
 
@@ -274,10 +274,6 @@ export class ControllerClient {
     const response = await this.remoting.invoke(address, request, timeoutMs);
     this.pendingSinceMs.delete(address);
     return response;
-  }
-
-  private delay(delayMs: number): Promise<void> {
-    return new Promise((resolve) => void this.host.timers.after(delayMs, resolve));
   }
 
   private invalidateLeader(leader: string): void {

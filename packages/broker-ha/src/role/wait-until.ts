@@ -1,4 +1,5 @@
 import type { Host } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 
 const CHECK_INTERVAL_MS = 5;
 
@@ -10,6 +11,6 @@ export async function waitUntil(
 ): Promise<void> {
   const endMs = clock.monotonicMs() + limitMs;
   while (!condition() && clock.monotonicMs() < endMs) {
-    await new Promise<void>((resolve) => void timers.after(CHECK_INTERVAL_MS, resolve));
+    await sleep(timers, CHECK_INTERVAL_MS);
   }
 }

@@ -1,3 +1,4 @@
+import { sleep } from '@batonmq/host/internals';
 import {
   CHECKPOINT,
   FILE,
@@ -217,7 +218,7 @@ describe('forced cleaning', () => {
   it('is announced once before the first unexpired file, and deletes one batch', async () => {
     const announced: number[][] = [];
     node.store.log.beforeForcedDeletion(async () => {
-      await new Promise<void>((resolve) => node.host.timers.after(10, resolve));
+      await sleep(node.host.timers, 10);
       announced.push(node.logFiles());
     });
     node.useDisk(() => FORCED);

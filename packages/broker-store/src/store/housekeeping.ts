@@ -1,5 +1,5 @@
 import { errorFields, textOf, type Cancel } from '@batonmq/host';
-import { TimeSlice, yieldToEventLoop } from '@batonmq/host/internals';
+import { TimeSlice, sleep, yieldToEventLoop } from '@batonmq/host/internals';
 import { STOPPED, type CleaningCause, type CleaningResult } from '../cleaning/cleaner';
 import type { DispatchService } from '../dispatch/dispatch-service';
 import { CLOCK_TOLERANCE_MS } from '../format/put-time';
@@ -332,7 +332,7 @@ export class Housekeeping {
     await this.flushAhead().catch(() => {});
     // A sync during a truncation could raise the marks that the truncation has just lowered.
     while (this.syncing !== undefined || this.state.truncating) {
-      await (this.syncing ?? new Promise<void>((resolve) => this.deps.host.timers.after(TRUNCATION_POLL_MS, resolve)));
+      await (this.syncing ?? sleep(this.deps.host.timers, TRUNCATION_POLL_MS));
     }
     if (this.state.phase === 'stopped') return false;
 

@@ -10,7 +10,7 @@ import {
   type Peer,
 } from '@batonmq/config';
 import { codeOf, errorFields, parseAddress, textOf, type Host, type TlsClientOptions } from '@batonmq/host';
-import { Backoff } from '@batonmq/host/internals';
+import { Backoff, sleep } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { Requests } from '@batonmq/protocol';
 import {
@@ -389,7 +389,7 @@ export class RaftConsensus implements Consensus {
       } catch (error) {
         const isBusy = (error as Partial<RaftError>).because === 'in-progress';
         if (!isBusy || clock.monotonicMs() >= untilMs) throw error;
-        await new Promise<void>((resolve) => void timers.after(CHANGE_POLL_MS, resolve));
+        await sleep(timers, CHANGE_POLL_MS);
       }
     }
   }

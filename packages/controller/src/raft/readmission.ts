@@ -1,6 +1,6 @@
 import type { ControllerPeers, Peer } from '@batonmq/config';
 import { errorFields, parseAddress, type Cancel, type Fields, type FixedText, type Host } from '@batonmq/host';
-import { replaceFile } from '@batonmq/host/internals';
+import { replaceFile, sleep } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient, type RequestHeader } from '@batonmq/remoting';
 import { isReadyLeader, type ConsensusStatus, type ControllerMember } from '../consensus';
@@ -84,7 +84,7 @@ export class Readmission {
     if (!this.joining && (await this.isBootstrapping())) return;
     if (!this.joining) await this.markJoining();
     if (!this.deps.isBlank()) return;
-    for (let response: Verdict; !this.stopped; await this.pause(RETRY_MS)) {
+    for (let response: Verdict; !this.stopped; await sleep(this.host.timers, RETRY_MS)) {
       response = await this.requestAdmission(true);
       if (response === 'founder') return this.settle();
       this.warnOnce('the store of this controller is empty, but its group has a log; waiting for readmission');
@@ -102,7 +102,7 @@ export class Readmission {
   async awaitLeader(): Promise<void> {
     while (!this.stopped && !(await this.queryAll()).some((response) => response?.isLeader === true)) {
       this.warnOnce('the store of this controller is damaged; waiting until the other controllers have a leader');
-      await this.pause(RETRY_MS);
+      await sleep(this.host.timers, RETRY_MS);
     }
   }
 
@@ -133,7 +133,7 @@ export class Readmission {
       } else if (tries === TRIES_BEFORE_WARNING) {
         this.warnOnce('this controller has no store yet and is waiting for peers to bootstrap the group');
       }
-      await this.pause(BEGIN_RETRY_MS);
+      await sleep(this.host.timers, BEGIN_RETRY_MS);
     }
     return true;
   }
@@ -312,9 +312,5 @@ export class Readmission {
     if (this.warned.has(key) || this.warned.size >= MAX_WARNINGS) return;
     this.warned.add(key);
     this.host.log.warn({ id: this.deps.group.selfId, ...fields }, text);
-  }
-
-  private pause(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.host.timers.after(ms, resolve));
   }
 }

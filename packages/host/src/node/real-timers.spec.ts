@@ -1,3 +1,4 @@
+import { sleep } from '../sleep';
 import type * as clock from './clock';
 import { silentLog } from './log';
 
@@ -10,7 +11,7 @@ it.each(['before', 'after'])('fake timers that are installed %s the import have 
   if (when === 'after') jest.useFakeTimers({ now: 0 });
   const timers = nodeTimers(silentLog);
   const startMs = nodeClock.monotonicMs();
-  await new Promise<void>((resolve) => timers.after(1, resolve));
+  await sleep(timers, 1);
   await new Promise<void>((resolve) => timers.endOfTick(resolve));
   await new Promise<void>((resolve) => nodeScheduler.afterMicrotasks(resolve));
   expect(nodeClock.monotonicMs()).toBeGreaterThan(startMs);

@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { Backoff } from '@batonmq/host/internals';
+import { Backoff, sleep } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import { isEmptyPop } from './poppers';
@@ -138,7 +138,7 @@ export class Watch {
     this.isNotifying = true;
     const intervalMs = this.idleRounds === 0 ? 0 : Backoff.after(this.idleRounds, INTERVAL_MS);
     const delayMs = this.notifiedMs + intervalMs - clock.monotonicMs();
-    if (delayMs > 0) await new Promise<void>((resolve) => timers.after(delayMs, resolve));
+    if (delayMs > 0) await sleep(timers, delayMs);
     this.notifiedMs = clock.monotonicMs();
     const shouldPop = await this.ask(sender);
     this.idleRounds += 1;

@@ -1,5 +1,6 @@
 import { isNotMaster } from '@batonmq/cluster-client';
 import { codeOf, textOf, type FixedText, type Host } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import {
   defineRequest,
   sendRequests,
@@ -316,7 +317,7 @@ export class Relay {
       for (;;) {
         const response = await send();
         if (!isOverQuota(response)) return response;
-        await new Promise<void>((resolve) => this.deps.host.timers.after(QUOTA_RETRY_MS, resolve));
+        await sleep(this.deps.host.timers, QUOTA_RETRY_MS);
       }
     });
     this.lastThrottled = admitted.then(resumeReading, () => resumeReading?.());

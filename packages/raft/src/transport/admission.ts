@@ -1,4 +1,5 @@
 import { textOf, type Host } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import type { NodeId } from '../core/types';
 import type { Hello } from '../proto/codec';
 import { helloTo, validateHello } from './handshake';
@@ -126,7 +127,7 @@ export class Admission {
         return await this.query(peer, request);
       } catch (error) {
         if (tries === TRIES) throw error;
-        await new Promise<void>((resolve) => void this.host.timers.after(RETRY_MS * tries, resolve));
+        await sleep(this.host.timers, RETRY_MS * tries);
       }
     }
   }

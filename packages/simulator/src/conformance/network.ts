@@ -1,10 +1,10 @@
 import { HostError, type Connection, type ConnectionHandlers, type Listener } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import {
   eventually,
   hostTest,
   isTrue,
   pattern,
-  pause,
   rejects,
   same,
   signal,
@@ -136,7 +136,7 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
       const length = 1 + Math.floor(under.host.random.next() * 30_000);
       client.write(bytes.subarray(at, at + length));
       at += length;
-      if (under.host.random.next() < 0.3) await pause(under.peer, 1);
+      if (under.host.random.next() < 0.3) await sleep(under.peer.timers, 1);
     }
     await eventually(under.peer, () => echo.bytes >= MIB, 'the echo');
     isTrue(recorder.all.equals(bytes), 'the far end got what was sent');
@@ -152,7 +152,7 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
     const bytes = pattern(300_000);
     server.write(bytes);
     server.end();
-    await pause(under.peer, 10);
+    await sleep(under.peer.timers, 10);
     let isPaused = false;
     const recorder = new RecordingHandlers(() => {
       isTrue(!isPaused, 'no delivery while paused');
@@ -193,7 +193,7 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
   test('nothing is read before receive, nothing is lost', async (under) => {
     const { client, server, listener } = await connectPair(under);
     client.write(Buffer.from('early'));
-    await pause(under.host, 30);
+    await sleep(under.host.timers, 30);
     const recorder = new RecordingHandlers();
     server.receive(recorder);
     same(recorder.bytes, 0, 'bytes delivered within the call of receive');
@@ -218,7 +218,7 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
     await eventually(under.peer, () => own.drains === 1, 'drain');
     same(client.bufferedBytes, 0, 'buffered after drain');
     await eventually(under.host, () => recorder.bytes === 5, 'the bytes');
-    await pause(under.peer, 10);
+    await sleep(under.peer.timers, 10);
     same(own.drains, 1, 'drains');
     client.destroy();
     await listener.close();
@@ -235,7 +235,7 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
     for (let round = 0; round < 32; round++) client.write(bytes);
     await eventually(under.host, () => recorder.bytes > 0, 'the first bytes');
     const first = recorder.bytes;
-    await pause(under.host, 50);
+    await sleep(under.host.timers, 50);
     same(recorder.bytes, first, 'bytes delivered while paused');
     isTrue(client.bufferedBytes > MIB, 'the sender sees that its bytes are not taken');
     same(own.drains, 0, 'drains');
@@ -247,7 +247,7 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
       },
       close: () => {},
     });
-    await pause(under.host, 20);
+    await sleep(under.host.timers, 20);
     same(total, 0, 'bytes delivered to a new receiver while paused');
 
     server.resume();
@@ -262,7 +262,7 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
   test('pausing within a delivery stops the next one', async (under) => {
     const { client, server, listener } = await connectPair(under);
     client.write(pattern(200_000));
-    await pause(under.host, 30);
+    await sleep(under.host.timers, 30);
     let resumes = 0;
     const recorder: RecordingHandlers = new RecordingHandlers(() => {
       server.pause();
@@ -310,7 +310,7 @@ function handlerSwapConformance(it: It, makeHost: MakeHost): void {
     server.receive({ data: (bytes) => server.unread(bytes), close: () => {} });
     client.write(Buffer.from('hello'));
     client.end();
-    await pause(under.host, 50);
+    await sleep(under.host.timers, 50);
     const second = new RecordingHandlers();
     server.receive(second);
     await eventually(under.host, () => second.closes.length === 1, 'the end');
@@ -335,7 +335,7 @@ function closingConformance(it: It, makeHost: MakeHost): void {
     client.write(Buffer.from('after the end: does nothing'));
     await eventually(under.host, () => recorder.closes.length + own.closes.length === 2, 'both ends closed');
     isTrue(recorder.all.equals(bytes), 'everything arrived');
-    await pause(under.host, 20);
+    await sleep(under.host.timers, 20);
     same([recorder.closes, own.closes], [[undefined], [undefined]], 'reasons');
     same([client.closed, server.closed], [true, true], 'closed');
     server.write(Buffer.from('does nothing'));
@@ -369,7 +369,7 @@ function closingConformance(it: It, makeHost: MakeHost): void {
     client.write(Buffer.from('does nothing'));
     same(client.bufferedBytes, 0, 'buffered');
     await eventually(under.host, () => own.closes.length + recorder.closes.length === 2, 'both ends closed');
-    await pause(under.host, 20);
+    await sleep(under.host.timers, 20);
     same(own.closes, ['enough'], 'own reason');
     same(own.bytes, 0, 'bytes delivered after destroy');
     same([recorder.closes.length, recorder.bytes], [1, 0], 'closes and bytes of the other end');
@@ -413,7 +413,7 @@ function closingConformance(it: It, makeHost: MakeHost): void {
     const { client, server, listener } = await connectPair(under);
     client.write(Buffer.from('final data'));
     client.end();
-    await pause(under.host, 50);
+    await sleep(under.host.timers, 50);
     const recorder = new RecordingHandlers();
     server.receive(recorder);
     same(recorder.closes, [], 'closes within the call');
@@ -426,7 +426,7 @@ function closingConformance(it: It, makeHost: MakeHost): void {
   test('handlers set after destroy receive close with the reason', async (under) => {
     const { client, listener } = await connectPair(under);
     client.destroy(new HostError('NETWORK', 'enough'));
-    await pause(under.peer, 20);
+    await sleep(under.peer.timers, 20);
     const recorder = new RecordingHandlers();
     client.receive(recorder);
     await eventually(under.peer, () => recorder.closes.length === 1, 'the end');

@@ -1,4 +1,5 @@
 import { codeOf, type Host } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 
 /** The environment of one conformance test. */
 export interface HostUnderTest {
@@ -68,16 +69,12 @@ export function signal<T = void>(): { promise: Promise<T>; give: (value: T) => v
   return { promise, give };
 }
 
-export function pause(host: Host, ms: number): Promise<void> {
-  return new Promise((resolve) => host.timers.after(ms, resolve));
-}
-
 /** Polls until the condition holds. Times out after ten seconds. */
 export async function eventually(host: Host, condition: () => boolean, what: string): Promise<void> {
   const deadline = host.clock.monotonicMs() + 10_000;
   while (!condition()) {
     if (host.clock.monotonicMs() > deadline) throw new Error(`timed out waiting for: ${what}`);
-    await pause(host, 2);
+    await sleep(host.timers, 2);
   }
 }
 

@@ -1,4 +1,5 @@
-import { hostTest, isTrue, pause, same, signal, type It, type MakeHost } from './suite';
+import { sleep } from '@batonmq/host/internals';
+import { hostTest, isTrue, same, signal, type It, type MakeHost } from './suite';
 
 /** Defines the conformance tests for Clock and Timers. */
 export function timersConformance(it: It, makeHost: MakeHost): void {
@@ -14,7 +15,7 @@ export function timersConformance(it: It, makeHost: MakeHost): void {
       firstAt = host.clock.monotonicMs() - began;
     });
     host.timers.after(20, () => order.push('after early'));
-    await pause(host, 100);
+    await sleep(host.timers, 100);
     same(order, ['early', 'after early', 'late'], 'order');
     isTrue(firstAt >= 19, `20 ms have passed, give or take libuv's 1 ms (${firstAt})`);
   });
@@ -25,7 +26,7 @@ export function timersConformance(it: It, makeHost: MakeHost): void {
     cancel();
     cancel();
     const late = host.timers.after(1, () => fired.push('late'));
-    await pause(host, 30);
+    await sleep(host.timers, 30);
     late();
     same(fired, ['late'], 'fired');
   });
@@ -52,7 +53,7 @@ export function timersConformance(it: It, makeHost: MakeHost): void {
       throw new Error('injected by the test');
     });
     await done.promise;
-    await pause(host, 30);
+    await sleep(host.timers, 30);
     same(runs, 3, 'runs after cancelling in the third');
   });
 
@@ -91,7 +92,7 @@ export function timersConformance(it: It, makeHost: MakeHost): void {
   test('clocks go forward; the wall clock shows whole milliseconds', async ({ host }) => {
     const monotonic = host.clock.monotonicMs();
     const wall = host.clock.wallMs();
-    await pause(host, 20);
+    await sleep(host.timers, 20);
     isTrue(host.clock.monotonicMs() > monotonic, 'the monotonic clock advanced');
     isTrue(Number.isInteger(wall) && wall > 1.6e12, 'the wall clock is a plausible integer timestamp');
   });

@@ -1,6 +1,7 @@
 import type { CompactedQueue } from './files/compacted-queue';
 import type { CompactedQueues } from './files/compacted-queues';
 import { errorFields, type Host } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import type { CompactionCheckpoint } from './compaction-checkpoint';
 
 /** Pause between steps, to yield to the event loop. */
@@ -56,16 +57,14 @@ export class Compactor {
         if (value !== before) this.marks.setCompacted(name, value);
         return;
       }
-      await this.pause();
+      await sleep(this.host.timers, PAUSE_MS);
       if (this.isStopped) return;
     }
   }
 
   private async verify(queue: CompactedQueue): Promise<void> {
-    for (const steps = queue.verify(); !this.isStopped && steps.next().done !== true;) await this.pause();
-  }
-
-  private pause(): Promise<void> {
-    return new Promise((resolve) => void this.host.timers.after(PAUSE_MS, resolve));
+    for (const steps = queue.verify(); !this.isStopped && steps.next().done !== true;) {
+      await sleep(this.host.timers, PAUSE_MS);
+    }
   }
 }

@@ -1,6 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import { Scope, errorFields, type Host } from '@batonmq/host';
-import { Backoff } from '@batonmq/host/internals';
+import { Backoff, sleep } from '@batonmq/host/internals';
 import { TransferSource, type TransferSourceDeps } from '../../core/admission/transfer-source';
 import type { DamagedQueue } from '../../core/storage/damaged-queue';
 import { BrokerError } from '../../errors';
@@ -69,7 +69,7 @@ export class QueueRepair {
     for (const copy of copier.damaged()) {
       await this.repair(copy);
       // A repair from the log awaits no I/O, and writes the whole checkpoint.
-      await new Promise<void>((resolve) => void this.scope.timers.after(0, resolve));
+      await sleep(this.scope.timers, 0);
     }
     this.isScheduled = copier.damaged().length > 0 && !this.scope.hasEnded;
     if (this.isScheduled) this.scope.timers.after(backoff.next(), () => void this.repairAll(backoff));

@@ -1,4 +1,5 @@
 import type { Host } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import type { Peer } from '@batonmq/remoting';
 
 /** After this long without a forwarded request, active clients are assumed to use the new master. */
@@ -42,7 +43,7 @@ export class Drain {
     const isQuiet = (): boolean => this.open() === 0 && clock.monotonicMs() - this.lastMs >= QUIET_MS;
     const mayBeStale = (): boolean => clock.monotonicMs() < this.staleRoutesUntilMs && this.pruneProducers() > 0;
     while ((!isQuiet() || mayBeStale()) && clock.monotonicMs() < endMs) {
-      await new Promise<void>((resolve) => void timers.after(POLL_MS, resolve));
+      await sleep(timers, POLL_MS);
     }
   }
 

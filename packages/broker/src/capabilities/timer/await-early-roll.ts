@@ -1,4 +1,5 @@
 import type { Host } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import type { StateHandle } from '../../state/derived-state';
 import type { TimerWheel } from './files/timer-wheel';
 import type { TimerLeader } from './timer-leader';
@@ -21,7 +22,7 @@ export async function awaitEarlyRoll(
   const deadlineMs = clock.monotonicMs() + MAX_WAIT_MS;
   const mayComplete = (): boolean => roll !== undefined && roll.state !== 'failed' && state.leader === leader;
   while (mayComplete() && clock.monotonicMs() < deadlineMs) {
-    await new Promise<void>((resolve) => void timers.after(POLL_MS, resolve));
+    await sleep(timers, POLL_MS);
     if ((wheel.oldest?.firstPhy ?? Infinity) >= limits.logOffset) return true;
   }
   return false;

@@ -26,7 +26,7 @@
  */
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
-import { copyString } from '@batonmq/host/internals';
+import { copyString, sleep } from '@batonmq/host/internals';
 import type { JsonContent } from '@batonmq/remoting/internals';
 import { type DataVersion, nextVersion, NO_VERSION, toVersion, splitTopicGroup } from '@batonmq/message';
 import { LRUCache } from 'lru-cache';
@@ -335,7 +335,7 @@ export class ConsumerOffsets {
   async saveAll(): Promise<void> {
     const { position } = this.share.order;
     while (this.saveBatch() && (this.unsaved.position < position || this.unsaved.pages.length > 0)) {
-      await new Promise<void>((resolve) => this.host.timers.after(0, resolve));
+      await sleep(this.host.timers, 0);
     }
   }
 

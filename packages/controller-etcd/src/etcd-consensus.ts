@@ -18,6 +18,7 @@ import type {
   ReplicatedState,
 } from '@batonmq/controller';
 import { errorFields, type Host } from '@batonmq/host';
+import { InterruptibleSleep } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { RemotingClient, type RemotingClientOptions } from '@batonmq/remoting';
 import { checkPeers } from './check-peers';
@@ -80,7 +81,8 @@ export class EtcdConsensus implements Consensus {
   private snapshotNotBefore = 0;
   private isRunning = false;
   private loop: Promise<void> = Promise.resolve();
-  private wake: () => void = () => {};
+  /** Ends early for a new request, or on `stop`. */
+  private readonly pause: InterruptibleSleep;
 
   /** @throws ConfigError CONFIG_INVALID */
   constructor(
@@ -97,6 +99,7 @@ export class EtcdConsensus implements Consensus {
       host.machine,
     );
     this.group = controllerPeers(this.config);
+    this.pause = new InterruptibleSleep(host.timers);
     const settings = controllerEtcd(this.config);
     if (settings === undefined) {
       throw new ConfigError('CONFIG_INVALID', 'expected controllerConsensus=etcd, found raft');
@@ -128,7 +131,7 @@ export class EtcdConsensus implements Consensus {
   /** Revokes the lease, so that another controller takes over without waiting for it. */
   async stop(): Promise<void> {
     this.isRunning = false;
-    this.wake();
+    this.pause.wake();
     await this.loop;
     await this.election.resign();
     await this.etcd.stop();
@@ -181,7 +184,7 @@ export class EtcdConsensus implements Consensus {
   private enqueue<Request, Result>(queue: PendingRequests<Request, Result>, request: Request, timeoutMs: number) {
     if (this.election.writer === undefined) throw this.notLeader();
     const result = queue.add(request, timeoutMs);
-    this.wake();
+    this.pause.wake();
     return result;
   }
 
@@ -196,7 +199,7 @@ export class EtcdConsensus implements Consensus {
       } catch (error) {
         pauseMs = await this.failed(isWrite ? 'write' : 'read', error);
       }
-      if (pauseMs > 0 && this.isRunning) await this.pause(pauseMs);
+      if (pauseMs > 0 && this.isRunning) await this.pause.wait(pauseMs);
     }
     this.abandonInDoubt();
   }
@@ -302,17 +305,6 @@ export class EtcdConsensus implements Consensus {
 
   private idleMs(): number {
     return this.proposals.size + this.reads.size > 0 ? 0 : POLL_MS;
-  }
-
-  /** Ends early for a new request, or on `stop`. */
-  private pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      const cancel = this.host.timers.after(ms, resolve);
-      this.wake = () => {
-        cancel();
-        resolve();
-      };
-    });
   }
 
   private announce(): void {

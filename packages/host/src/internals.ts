@@ -21,6 +21,7 @@ export type {
   TlsPolicy,
 } from './host';
 export { InFlight } from './in-flight';
+export { InterruptibleSleep } from './interruptible-sleep';
 export type { LimitName } from './limit-name';
 export { defaultClientMemory, silentLimits } from './limits';
 export { Listeners } from './listeners';

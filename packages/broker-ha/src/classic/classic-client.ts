@@ -1,11 +1,10 @@
 import { codeOf, errorFields, parseAddress, type Cancel, type Connection, type Host } from '@batonmq/host';
-import { Backoff } from '@batonmq/host/internals';
+import { Backoff, InterruptibleSleep } from '@batonmq/host/internals';
 import { HaError } from '../errors';
 import type { ReplicaLog } from '../replica-log';
 import { appendBacklog } from '../replication/append-backlog';
 import { connectToMaster } from '../replication/connect-to-master';
 import { OncePerMinute } from '../replication/once-per-minute';
-import { InterruptibleSleep } from '../replication/interruptible-sleep';
 import type { LinkSecurity } from '../replication/plaintext-policy';
 import { Rate } from '../replication/rate';
 import { ClassicPacketReader, encodeClassicReport } from './packets';

@@ -1,5 +1,5 @@
 import { codeOf, errorFields, type Cancel, type Host } from '@batonmq/host';
-import { Backoff } from '@batonmq/host/internals';
+import { Backoff, InterruptibleSleep } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import type { ElectionResponse, RoleAssignment } from '../core/role-machine';
@@ -8,7 +8,6 @@ import { hasShortLease, type Contact } from '../core/lease';
 import { HaError } from '../errors';
 import type { HaOptions } from '../options';
 import { OncePerMinute } from '../replication/once-per-minute';
-import { InterruptibleSleep } from '../replication/interruptible-sleep';
 import { ControllerClient, type ControllerRemoting } from './controller-client';
 import { FoundingGate } from './founding-gate';
 import { WatchdogHeartbeat } from './watchdog-heartbeat';

@@ -1,10 +1,10 @@
-import type { Timers } from '@batonmq/host';
+import type { Timers } from './host';
 
 /** A sleep that `wake` ends early. */
 export class InterruptibleSleep {
   private wakeUp: () => void = () => {};
 
-  constructor(private readonly timers: Timers) {}
+  constructor(private readonly timers: Pick<Timers, 'after'>) {}
 
   /** Resolves after `delayMs`, or when woken. One wait at a time. */
   wait(delayMs: number): Promise<void> {

@@ -1,6 +1,6 @@
 import type { MetadataChange } from '@batonmq/broker';
 import type { BrokerCore, MetadataTable } from '@batonmq/broker/internals';
-import { firstIndex } from './first-index';
+import { firstIndex } from '@batonmq/host/internals';
 import type { Trail } from './format/trail';
 import type { Extent } from './object-store';
 

@@ -6,6 +6,7 @@ export { ChurnMap, ChurnSet } from './churn-map';
 export { copyString } from './copy-string';
 export { warnOfSetting } from './diagnostics';
 export { encodingOf } from './encoding-of';
+export { firstIndex } from './first-index';
 export { JobRuns } from './job-runs';
 export { Recurrence } from './recurrence';
 export { MAX_REPORTED_REJECTIONS } from './rejections';

@@ -1,4 +1,5 @@
 import type { Files } from '@batonmq/host';
+import { firstIndex } from '@batonmq/host/internals';
 import { FileSeries } from '../file-series';
 import { UNIT_BYTES, blankUnits, isBlankUnit, isUnit, unitPhy, unitSize, writeUnit } from '../format/queue-unit';
 import type { OpenFiles } from '../open-files';
@@ -331,16 +332,11 @@ export class ConsumeQueue implements ReadableQueue {
     missing = false,
     to = this.maxOffset,
   ): number {
-    let low = from;
-    let high = to;
-    while (low < high) {
-      const middle = Math.floor((low + high) / 2);
-      const there = this.view(middle, 1, view) === 1;
-      const found = there ? !isBlankUnit(view.units, view.at) && test(view.units, view.at) : missing;
-      if (found) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    const isReached = (index: number): boolean => {
+      const there = this.view(from + index, 1, view) === 1;
+      return there ? !isBlankUnit(view.units, view.at) && test(view.units, view.at) : missing;
+    };
+    return from + firstIndex(to - from, isReached);
   }
 
   /** Sets minOffset to the first unit whose record is not below the log's beginning. */

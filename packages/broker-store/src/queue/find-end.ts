@@ -1,3 +1,4 @@
+import { firstIndex } from '@batonmq/host/internals';
 import type { FileSeries } from '../file-series';
 import { UNIT_BYTES, isBlankUnit, isUnit, unitPhy, unitSize } from '../format/queue-unit';
 import type { UnitView } from './unit-view';
@@ -18,14 +19,8 @@ export function endBySearch(series: FileSeries, view: UnitView): number {
   let index = series.starts.length - 1;
   while (index > 0 && !filled(series.starts[index] as number)) index--;
   const start = series.starts[index] as number;
-  let low = 0;
-  let high = series.fileSize / UNIT_BYTES;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (filled(start + middle * UNIT_BYTES)) low = middle + 1;
-    else high = middle;
-  }
-  return start / UNIT_BYTES + low;
+  const count = firstIndex(series.fileSize / UNIT_BYTES, (unit) => !filled(start + unit * UNIT_BYTES));
+  return start / UNIT_BYTES + count;
 }
 
 /** Fast path: reads once around the allocated size of the sparse file. @returns -1 if the end is elsewhere */
@@ -37,14 +32,8 @@ function endNear(series: FileSeries, view: UnitView): number {
   const start = from - (from % UNIT_BYTES);
   const length = Math.min(NEAR_BYTES, fileSize - start);
   if (series.read(units, 0, length, last + start) < length || !isUnit(units, 0)) return -1;
-  let low = 0;
-  let high = length / UNIT_BYTES;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (isUnit(units, middle * UNIT_BYTES)) low = middle + 1;
-    else high = middle;
-  }
-  return low * UNIT_BYTES === length ? -1 : (last + start) / UNIT_BYTES + low;
+  const count = firstIndex(length / UNIT_BYTES, (unit) => !isUnit(units, unit * UNIT_BYTES));
+  return count * UNIT_BYTES === length ? -1 : (last + start) / UNIT_BYTES + count;
 }
 
 /** Scans the last three files up to the first invalid or out-of-order unit. */

@@ -1,3 +1,4 @@
+import { firstIndex } from '@batonmq/host/internals';
 import { readInt64, storeTimestampPosition } from '@batonmq/message';
 
 const QUEUE_OFFSET_AT = 20;
@@ -60,13 +61,7 @@ export class Block {
   }
 
   private lastAtMost(field: number, value: number): number {
-    let low = 0;
-    let high = this.length - 1;
-    while (low < high) {
-      const middle = (low + high + 1) >> 1;
-      if (readInt64(this.bytes, (this.starts[middle] as number) + field) <= value) low = middle;
-      else high = middle - 1;
-    }
-    return low;
+    const isAbove = (index: number): boolean => readInt64(this.bytes, (this.starts[index] as number) + field) > value;
+    return Math.max(0, firstIndex(this.length, isAbove) - 1);
   }
 }

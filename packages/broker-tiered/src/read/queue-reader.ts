@@ -1,9 +1,9 @@
 import { type ArchivedQueue } from '@batonmq/broker/internals';
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
 import { NotLoaded, type GetResult, isLmqTopic } from '@batonmq/broker-store/internals';
+import { firstIndex } from '@batonmq/host/internals';
 import type { Catalog, RemoteQueue } from '../catalog';
 import { TieredError } from '../errors';
-import { firstIndex } from '../first-index';
 import { storeTimestampOf } from '../format/block';
 import { endOf, queueName, type Run } from '../format/segment-index';
 import { BlockRead } from './block-read';

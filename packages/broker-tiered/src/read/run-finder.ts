@@ -1,5 +1,5 @@
+import { firstIndex } from '@batonmq/host/internals';
 import type { Catalog, RemoteQueue, RemoteSegment } from '../catalog';
-import { firstIndex } from '../first-index';
 import { endOf, queueName, type Run } from '../format/segment-index';
 import type { Trail } from '../format/trail';
 import type { SegmentReader } from './segment-reader';

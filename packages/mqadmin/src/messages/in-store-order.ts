@@ -1,5 +1,6 @@
 import type { Delivery } from '@batonmq/admin';
 import { mapLimited } from '@batonmq/admin/internals';
+import { firstIndex } from '@batonmq/host/internals';
 
 interface Head {
   readonly message: Delivery;
@@ -21,14 +22,8 @@ export async function* inStoreOrder(queues: readonly AsyncIterator<Delivery>[]):
   const advance = async (rest: AsyncIterator<Delivery>): Promise<void> => {
     const next = await rest.next();
     if (next.done === true) return;
-    let low = 0;
-    let high = heads.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (isEarlier(next.value, (heads[middle] as Head).message)) low = middle + 1;
-      else high = middle;
-    }
-    heads.splice(low, 0, { message: next.value, rest });
+    const place = firstIndex(heads.length, (index) => !isEarlier(next.value, (heads[index] as Head).message));
+    heads.splice(place, 0, { message: next.value, rest });
   };
 
   await mapLimited(queues, advance);

@@ -1,4 +1,4 @@
-import { ChurnMap, ChurnSet } from '@batonmq/host/internals';
+import { ChurnMap, ChurnSet, firstIndex } from '@batonmq/host/internals';
 
 /** Consecutively changed keys. A batch is sealed when it is read; later changes go into the next one. */
 interface Batch {
@@ -129,13 +129,6 @@ export class ChangeLog {
   }
 
   private firstAfter(position: number): number {
-    let low = 0;
-    let high = this.batches.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.batches[middle] as Batch).number <= position) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstIndex(this.batches.length, (index) => (this.batches[index] as Batch).number > position);
   }
 }

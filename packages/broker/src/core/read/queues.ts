@@ -1,7 +1,7 @@
 import type { MessageFilter, MessageStore, KeyQueryResult } from '@batonmq/broker-store';
 import { type GetResult, KeyQueryBudget, NotCached, NotLoaded } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
-import { TaskScheduler, awaitInSteps, type WaitingSteps } from '@batonmq/host/internals';
+import { TaskScheduler, awaitInSteps, firstIndex, type WaitingSteps } from '@batonmq/host/internals';
 import { decodeMessage, type UntrustedOffset } from '@batonmq/message';
 import { RequestRejected, ResponseCode, type Peer, type RemotingCommand } from '@batonmq/remoting';
 import { entryBytes, type Payer } from '@batonmq/remoting/internals';
@@ -285,13 +285,11 @@ export class Queues {
 
 /** The offset after the last message stored before `timestampMs`. Reading at a gap returns the message after it. */
 function endOfOlder(source: QueueSource, end: number, timestampMs: number): number {
-  let low = source.minOffset;
-  let high = end;
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    const [record] = source.get(middle, 1, 1).chunks;
-    if (record !== undefined && decodeMessage(record).storeTimestamp < timestampMs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  const { minOffset } = source;
+  const isReached = (index: number): boolean => {
+    const [record] = source.get(minOffset + index, 1, 1).chunks;
+    const isOlder = record !== undefined && decodeMessage(record).storeTimestamp < timestampMs;
+    return !isOlder;
+  };
+  return minOffset + firstIndex(end - minOffset, isReached);
 }

@@ -1,5 +1,5 @@
 import type { Files, Host, OpenFile } from '@batonmq/host';
-import { type SyncSteps } from '@batonmq/host/internals';
+import { firstIndex, type SyncSteps } from '@batonmq/host/internals';
 import { BLANK_BYTES, FOUND, MAGIC_BLANK, readInt64 } from '@batonmq/message';
 import { BATCH_UNIT_BYTES, BatchUnit, writeBatchUnit, fileName, type OpenFiles } from '@batonmq/broker-store/internals';
 import { BrokerError } from '../../../errors';
@@ -282,14 +282,7 @@ export class CompactedSegment {
   }
 
   private search(test: (unit: BatchUnit | undefined) => boolean, count: number): number {
-    let low = 0;
-    let high = Math.floor(count);
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (test(this.read(middle))) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return firstIndex(Math.floor(count), (index) => test(this.read(index)));
   }
 
   private read(at: number): BatchUnit | undefined {

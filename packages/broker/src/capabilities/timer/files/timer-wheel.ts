@@ -1,4 +1,4 @@
-import type { Steps } from '@batonmq/host/internals';
+import { firstIndex, type Steps } from '@batonmq/host/internals';
 import { writeInt64 } from '@batonmq/message';
 import type { WheelShape } from './slot-assignment';
 import { changeOf, differenceOf, hashOf, sumOf, type TimerNode } from './timer-node';
@@ -206,14 +206,7 @@ export class TimerWheel {
 
   /** The index in `byTime` of the first slot at or after the time. */
   private indexOf(timeMs: number): number {
-    let low = 0;
-    let high = this.byTime.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.byTime[middle] as Slot).timeMs < timeMs) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstIndex(this.byTime.length, (index) => (this.byTime[index] as Slot).timeMs >= timeMs);
   }
 }
 

@@ -5,7 +5,8 @@ export function firstIndex(length: number, isReached: (index: number) => boolean
   let low = 0;
   let high = length;
   while (low < high) {
-    const middle = (low + high) >> 1;
+    // Not a shift: a queue can have more than 2^31 messages.
+    const middle = Math.floor((low + high) / 2);
     if (isReached(middle)) high = middle;
     else low = middle + 1;
   }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { shellQuoted } from '@batonmq/host/internals';
 import { eventually } from '../deadline';
 import { E2E_ROOT, removeTemporaryDirectory, temporaryDirectory } from '../paths';
 import { mustRun } from '../run-command';
@@ -21,8 +22,6 @@ const TOPOLOGY = `
     ip link add to-$n master lan up type veth peer name eth0 netns $init
     nsenter -t $init -n sh -ec "ip link set lo up; ip link set eth0 up; ip addr add 10.0.0.$n/24 dev eth0"
   done`;
-
-const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 
 /** Three machines that run the guide's blocks where the comment in their first line says. */
 export class GuideMachines {
@@ -53,7 +52,7 @@ export class GuideMachines {
       .replace(/^ID=.*/m, `ID=n${machine} IP=10.0.0.${machine}`)
       .replace('/opt', this.directory);
     const home = join(this.directory, `machines/${machine}`);
-    const script = quoted(`set -e; export HOME=${quoted(home)}\n${this.profile}\n${prepare}${commands}`);
+    const script = shellQuoted(`set -e; export HOME=${shellQuoted(home)}\n${this.profile}\n${prepare}${commands}`);
     return `nsenter -t $(cat machines/${machine}/init) -n -p -m sh -c ${script}`;
   }
 

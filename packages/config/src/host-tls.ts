@@ -10,6 +10,7 @@ import {
   hasLegacyEncryption,
   certificateExpiryMs,
   isCertificateOf,
+  shellWord,
   type TlsPolicy,
   type HostTlsServer,
   EXPIRY_WARNING_MS,
@@ -142,7 +143,7 @@ const isMatchingPair = ({ cert = '', key = '', passphrase = '' }: CertificateCon
 const legacyKeyError = (path: string): ConfigError =>
   new ConfigError('CONFIG_INVALID', 'the TLS key is encrypted with an obsolete algorithm', {
     found: path,
-    hint: `replace it with the output of: openssl pkcs8 -provider legacy -provider default -topk8 -v2 aes256 -in "${path}" -out "${path}.new"`,
+    hint: `replace it with the output of: openssl pkcs8 -provider legacy -provider default -topk8 -v2 aes256 -in ${shellWord(path)} -out ${shellWord(`${path}.new`)}`,
   });
 
 /** The current contents of the certificate, private key and CA files. */

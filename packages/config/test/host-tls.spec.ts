@@ -240,7 +240,7 @@ const hasLegacyProvider = spawnSync('openssl', ['list', '-providers', '-provider
     execSync(`${openssl} ${how} -passin pass:test -passout pass:test`, { input }).toString();
   const load = (text: string) => setUp(`${PAIR}tls.server.keyPassword=test`, { '/cert': cert, '/key': text });
   const legacy = convert(key, '-v1 PBE-SHA1-RC4-128');
-  expect(() => load(legacy)).toThrow(`${openssl} -v2 aes256 -in "/key"`);
+  expect(() => load(legacy)).toThrow(`${openssl} -v2 aes256 -in '/key' -out '/key.new'`);
   expect(() => load(convert(legacy, '-v2 aes256'))).not.toThrow();
 });
 

@@ -1,4 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
+import { shellWord } from '@batonmq/host/internals';
 import type { Flags } from './read-flags';
 
 const CONFIGURATION_FILE = /^[^=]+\.(conf|cfg|properties|json)$/i;
@@ -15,13 +16,10 @@ export function forgottenFileFlag(program: string, argv: readonly string[], flag
   const file = flags.strayArguments?.find((word) => CONFIGURATION_FILE.test(word) || isFile(word));
   if (file === undefined) return undefined;
   const words = argv.slice(2).flatMap((word) => (word === file ? ['-c', word] : [word]));
-  return `the configuration file ${file} needs -c; run: ${[program, ...words.map(forShell)].join(' ')}`;
+  return `the configuration file ${file} needs -c; run: ${[program, ...words.map(withoutValue).map(shellWord)].join(' ')}`;
 }
 
 const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
 
-/** Quotes lists of addresses, and hides values that may be secrets. */
-function forShell(word: string): string {
-  const shown = word.replace(/^((?:--property=)?\w[^=]*)=.*/s, '$1=...');
-  return /[\s;&|]/.test(shown) ? `"${shown}"` : shown;
-}
+/** Hides a value that may be a secret. */
+const withoutValue = (word: string): string => word.replace(/^((?:--property=)?\w[^=]*)=.*/s, '$1=...');

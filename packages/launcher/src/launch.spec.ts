@@ -190,10 +190,12 @@ describe('launch', () => {
 
   it.each([
     [['greeter.conf'], 'greeter -c greeter.conf'],
-    [['-n', 'a:1;b:2', 'conf/a.properties'], 'greeter -n "a:1;b:2" -c conf/a.properties'],
-    [['start', 'a.json', '--property', 'password=secret'], 'greeter start -c a.json --property password=...'],
-    [['my conf/a.conf'], 'greeter -c "my conf/a.conf"'],
-    [[EXISTING_FILE], `greeter -c ${EXISTING_FILE}`],
+    [['-n', 'a:1;b:2', 'conf/a.properties'], "greeter -n 'a:1;b:2' -c 'conf/a.properties'"],
+    [['start', 'a.json', '--property', 'password=secret'], "greeter start -c a.json --property 'password=...'"],
+    [['my conf/a.conf'], "greeter -c 'my conf/a.conf'"],
+    [['$HOME.conf'], "greeter -c '$HOME.conf'"],
+    [['my $(id).conf'], "greeter -c 'my $(id).conf'"],
+    [[EXISTING_FILE], `greeter -c '${EXISTING_FILE}'`],
   ])('does not start on defaults with %j, and prints the right command', async (words, command) => {
     expect(await launch(program, ['node', 'greeter', ...words])).toBe(1);
     expect(err).toContain(`needs -c; run: ${command}\n`);

@@ -1,5 +1,6 @@
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { shellQuoted } from '@batonmq/host/internals';
 import { eventually, within } from '../../../harness/deadline';
 import { E2E_ROOT } from '../../../harness/paths';
 import { mustRun } from '../../../harness/run-command';
@@ -9,8 +10,7 @@ import type { TestProcess } from '../../../harness/test-process';
 const LIMIT_MS = 60_000;
 export const MACHINES = ['1', '2', '3'];
 
-const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
-const SCRIPT = quoted(join(__dirname, 'systemd-machine.sh'));
+const SCRIPT = shellQuoted(join(__dirname, 'systemd-machine.sh'));
 
 /** Three containers that boot systemd, at 10.0.0.1 to 10.0.0.3. Each has the distribution's tarball in `/dist`. */
 export class SystemdMachines {
@@ -37,7 +37,7 @@ export class SystemdMachines {
 
   /** Runs commands as root on a machine. @returns their output @throws Error if one fails */
   run(machine: string, commands: string): Promise<string> {
-    return this.operate(`on ${machine} ${quoted(commands)}`);
+    return this.operate(`on ${machine} ${shellQuoted(commands)}`);
   }
 
   /**
@@ -67,7 +67,7 @@ export class SystemdMachines {
 
   private async boot(machine: string): Promise<void> {
     const cgroup = mkdtempSync(join(this.cgroup, `machine-${machine}-`));
-    const container = this.sandbox.start(`exec ${SCRIPT} boot ${machine} ${quoted(cgroup)}`);
+    const container = this.sandbox.start(`exec ${SCRIPT} boot ${machine} ${shellQuoted(cgroup)}`);
     this.containers.set(machine, container);
     const isSettled = () => !container.running || this.run(machine, 'systemctl is-active multi-user.target');
     await eventually<unknown>(LIMIT_MS, `machine ${machine} boots`, isSettled, 300);

@@ -30,7 +30,7 @@ function describe({ kind, group, topic, work }: SpaceHolder): string {
 export function explainFullDisk(config: BrokerSettings, holder: SpaceHolder | undefined): string {
   if (config.cleanFileForciblyEnable === false) {
     const { address } = brokerAddresses(config);
-    return `unexpired files are kept; free space, or shorten fileReservedTime and run mqadmin deleteExpiredCommitLog -b ${address}`;
+    return `unexpired files are kept; free space, or shorten fileReservedTime and run mqadmin deleteExpiredCommitLog -b ${shellWord(address)}`;
   }
   if (holder === undefined) return 'no log file can be deleted now; free space on the volume, and run mqadmin doctor';
   // The holder may belong to another user.

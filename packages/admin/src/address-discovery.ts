@@ -1,7 +1,7 @@
 import { splitAddresses } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { BrokerAdmin } from './brokers';
-import { readProperties, type AdminRpc } from './admin-rpc';
+import type { AdminRpc } from './admin-rpc';
 import { clusterInfo, locationsOf } from './cluster';
 
 /** Reads an address list from the configuration of the first reachable broker that has one; empty if none does. */
@@ -22,9 +22,8 @@ export async function discoverAddresses(
 export async function discoverControllers(rpc: AdminRpc): Promise<readonly string[]> {
   const named = await discoverAddresses(rpc, 'controllerAddr');
   if (named.length > 0) return named;
-  const keys = readProperties(
-    (await rpc.invokeNameServer('the configuration', Requests.GetNamesrvConfig.request({}))).body,
-  );
+  const type = Requests.GetNamesrvConfig;
+  const keys = type.response.body.of(await rpc.invokeNameServer('the configuration', type.request({})));
   if (keys.get('enableControllerInNamesrv') !== 'true') return [];
   return splitAddresses(keys.get('controllerDLegerPeers') ?? '').map((peer) => peer.slice(peer.indexOf('-') + 1));
 }

@@ -85,11 +85,3 @@ export class AdminRpc {
     );
   }
 }
-
-/** Parses the `key=value` lines of a configuration response. */
-export function readProperties(body: Buffer | undefined): Map<string, string> {
-  const lines = (body?.toString('utf8') ?? '').split(/\r?\n/).filter((line) => /^[^#!\s].*=/.test(line));
-  return new Map(
-    lines.map((line) => [line.slice(0, line.indexOf('=')).trim(), line.slice(line.indexOf('=') + 1).trim()]),
-  );
-}

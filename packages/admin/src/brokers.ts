@@ -10,7 +10,7 @@ import {
   type MissingFiles,
 } from '@batonmq/protocol';
 import { decodeReply, type Reply } from '@batonmq/remoting';
-import { readProperties, type AdminRpc } from './admin-rpc';
+import type { AdminRpc } from './admin-rpc';
 import { mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
 import { summarize, type BrokerOverview } from './broker-status';
 import { mapLimited } from './concurrency';
@@ -101,9 +101,8 @@ export class BrokerAdmin {
 
   /** Returns the effective configuration, by key. */
   async config(address: string): Promise<ReadonlyMap<string, string>> {
-    return readProperties(
-      (await this.rpc.invoke(address, 'the configuration', Requests.GetBrokerConfig.request({}))).body,
-    );
+    const type = Requests.GetBrokerConfig;
+    return type.response.body.of(await this.rpc.invoke(address, 'the configuration', type.request({})));
   }
 
   /** @returns the server's remark, for example that the key needs a restart */

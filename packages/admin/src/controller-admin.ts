@@ -3,7 +3,7 @@ import { textOf } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
 import { Requests, type Election, type ElectionPreview, type UnlistedBroker } from '@batonmq/protocol';
 import { ResponseCode, type HeaderOf } from '@batonmq/remoting';
-import { readProperties, type AdminRpc } from './admin-rpc';
+import type { AdminRpc } from './admin-rpc';
 import { discoverControllers } from './address-discovery';
 import { clusterInfo } from './cluster';
 import { isNotAdmitted } from './errors';
@@ -306,8 +306,8 @@ export class ControllerAdmin {
 
   /** Returns one controller's configuration, by key. */
   async config(address: string): Promise<ReadonlyMap<string, string>> {
-    const request = Requests.GetControllerConfig.request({});
-    return readProperties((await this.rpc.invoke(address, 'the configuration', request)).body);
+    const type = Requests.GetControllerConfig;
+    return type.response.body.of(await this.rpc.invoke(address, 'the configuration', type.request({})));
   }
 
   /** @returns the server's remark, for example that the key needs a restart */

@@ -1,7 +1,7 @@
 import { responseCodeOf, formatOrderList, parseOrderList } from '@batonmq/cluster-client';
 import { Requests, type TopicConfig } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import { readProperties, type AdminRpc } from './admin-rpc';
+import type { AdminRpc } from './admin-rpc';
 import { clusterInfo, type ClusterInfo } from './cluster';
 import { isDenied } from './errors';
 
@@ -32,9 +32,10 @@ export class NameServerAdmin {
 
   /** address → key → value */
   async config(): Promise<Map<string, ReadonlyMap<string, string>>> {
+    const type = Requests.GetNamesrvConfig;
     const entries = this.addresses.map(async (address) => {
-      const { body } = await this.rpc.invoke(address, 'the configuration', Requests.GetNamesrvConfig.request({}));
-      return [address, readProperties(body)] as const;
+      const response = await this.rpc.invoke(address, 'the configuration', type.request({}));
+      return [address, type.response.body.of(response)] as const;
     });
     return new Map(await Promise.all(entries));
   }

@@ -3,7 +3,7 @@ import { ClientError, responseCodeOf, type TopicRoute } from '@batonmq/cluster-c
 import { Requests, type TopicConfig } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { DEFAULT_TOPIC } from '@batonmq/message';
-import { readProperties, type AdminRpc } from './admin-rpc';
+import type { AdminRpc } from './admin-rpc';
 import { mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
 import { countDelayed, sumOfDelayed, type DelayedCount } from './delayed-count';
 import { changeEach } from './change-each';
@@ -227,8 +227,9 @@ export class TopicAdmin {
   /** The cluster of a broker, also if it was selected by an address that no name server knows. @internal */
   async clusterOf({ cluster, address }: BrokerLocation): Promise<string> {
     if (cluster !== '') return cluster;
-    const { body } = await this.rpc.invoke(address, 'the configuration', Requests.GetBrokerConfig.request({}));
-    return readProperties(body).get('brokerClusterName') ?? '';
+    const type = Requests.GetBrokerConfig;
+    const response = await this.rpc.invoke(address, 'the configuration', type.request({}));
+    return type.response.body.of(response).get('brokerClusterName') ?? '';
   }
 
   /** Without a cluster's name, a name server would delete the routes of all clusters. */

@@ -33,8 +33,7 @@ export function internalAddressFallback(
       // A broker assigns a connection to the user of its first request.
       const request = { ...GetBrokerConfig.request({}), header: ForwardingHeader.encodeSome({ sentBy: user }) };
       const { body } = decodeReply(GetBrokerConfig, await invoke(sign(request, address)));
-      const value = (key: string) => new RegExp(`^${key}=(.*)$`, 'm').exec(body)?.[1]?.replaceAll('\\', '');
-      return `${value('brokerIP1')}:${value('listenPort')}` === address;
+      return `${body.get('brokerIP1')}:${body.get('listenPort')}` === address;
     },
   });
 }

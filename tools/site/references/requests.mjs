@@ -1,5 +1,5 @@
 import { standardRequests, textBody, Action } from '@batonmq/protocol';
-import { noBody } from '../../../packages/protocol/dist/bodies/codecs.js';
+import { configurationBody, noBody } from '../../../packages/protocol/dist/bodies/codecs.js';
 import * as unsupportedRequests from '../../../packages/protocol/dist/requests/unsupported.js';
 import { code, page, table } from './markdown.mjs';
 
@@ -70,7 +70,7 @@ const fieldsOf = ({ shape }) =>
 
 function bodyOf(codec) {
   if (codec === noBody) return undefined;
-  if (codec === textBody) return 'text';
+  if (codec === textBody || codec === configurationBody) return 'text';
   return codec.opaque ? 'bytes' : 'JSON';
 }
 

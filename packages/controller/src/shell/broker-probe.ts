@@ -1,4 +1,3 @@
-import { parseProperties } from '@batonmq/config';
 import { splitAddresses } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import {
@@ -116,7 +115,7 @@ export class BrokerProbe {
   }
 
   private async configOf(address: string): Promise<ReadonlyMap<string, string>> {
-    return parseProperties(await this.read(address, Requests.GetBrokerConfig, {}, TIMEOUT_MS));
+    return await this.read(address, Requests.GetBrokerConfig, {}, TIMEOUT_MS);
   }
 
   private async masterOf(address: string): Promise<string | undefined> {

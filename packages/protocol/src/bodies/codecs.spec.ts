@@ -1,5 +1,5 @@
 import { commandOf, entryBytes } from '@batonmq/remoting/internals';
-import { jsonBody, jsonOf } from './codecs';
+import { configurationBody, jsonBody, jsonOf } from './codecs';
 import { object } from './schemas';
 
 it('keeps the parsed form of the latest body only', () => {
@@ -16,4 +16,15 @@ it('makes budgets count the parsed form of a small body', () => {
   expect(entryBytes(request)).toBeLessThan(100_000);
   jsonBody(object({})).of(request);
   expect(entryBytes(request)).toBeGreaterThan(1_500_000);
+});
+
+it.each([
+  ['a=1\r\n b=skipped\nc = x=y \nd=\n', { a: '1', c: 'x=y', d: '' }],
+  ['#a=1\n!b=2\nno entry\n', {}],
+  [
+    'storePathRootDir=C:\\users\\store\nbrokerName=订单\n',
+    { storePathRootDir: 'C:\\users\\store', brokerName: '订单' },
+  ],
+])('reads the configuration %j', (text, expected) => {
+  expect(Object.fromEntries(configurationBody.of({ body: configurationBody.encode(text) }))).toEqual(expected);
 });

@@ -17,6 +17,21 @@ export const textBody: BodyCodec<string> = {
   encode: (text) => Buffer.from(text, 'utf8'),
 };
 
+/**
+ * A server's configuration, as `key=value` lines; encoded from that text. Values are read as they were written, because
+ * RocketMQ does not escape them (remoting.md 20): a backslash in a Windows path is not an escape.
+ */
+export const configurationBody: BodyCodec<ReadonlyMap<string, string>, string> = {
+  ...textBody,
+  of(command) {
+    const lines = textBody.of(command).split(/\r?\n/);
+    const entries = lines.filter((line) => /^[^#!\s].*=/.test(line));
+    return new Map(
+      entries.map((line) => [line.slice(0, line.indexOf('=')).trim(), line.slice(line.indexOf('=') + 1).trim()]),
+    );
+  },
+};
+
 /** JSON that is too large to validate in one event-loop tick; its handler validates it in steps. */
 export const largeJsonBody = (maxMembers?: number): BodyCodec<Buffer> => ({ ...bytesBody, opaque: false, maxMembers });
 

@@ -1,6 +1,6 @@
 import { RequestCode, flag, optional, text } from '@batonmq/remoting';
 import { sentAs } from '@batonmq/remoting/internals';
-import { jsonBody, textBody } from '../bodies/codecs';
+import { configurationBody, jsonBody, textBody } from '../bodies/codecs';
 import { object, unknown } from '../bodies/schemas';
 import { configChange } from '../config-change';
 import { defineRequest } from '../define-request';
@@ -25,7 +25,7 @@ export const GetBrokerConfig = defineRequest({
     /** BatonMQ extension: a broker container, which has no status request, also returns `batonmqDiagnostics`. */
     withDiagnostics: optional(flag(false)),
   },
-  response: { header: { version: optional(text()), batonmqDiagnostics: optional(text()) }, body: textBody },
+  response: { header: { version: optional(text()), batonmqDiagnostics: optional(text()) }, body: configurationBody },
   servedBy: 'broker',
   retry: 'idempotent',
   permissions: [readCluster],

@@ -1,5 +1,5 @@
 import { RequestCode, flag, int32, int64, optional, orElse, text } from '@batonmq/remoting';
-import { jsonBody, largeJsonBody, textBody } from '../bodies/codecs';
+import { configurationBody, jsonBody, largeJsonBody, textBody } from '../bodies/codecs';
 import { electionHistory, electionPreview } from '../bodies/replication';
 import { configChange } from '../config-change';
 import { defineRequest } from '../define-request';
@@ -19,7 +19,7 @@ export const UpdateControllerConfig = defineRequest({
 
 export const GetControllerConfig = defineRequest({
   code: RequestCode.GET_CONTROLLER_CONFIG,
-  response: { body: textBody },
+  response: { body: configurationBody },
   servedBy: 'controller',
   retry: 'idempotent',
   permissions: [readCluster],

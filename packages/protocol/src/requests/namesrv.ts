@@ -1,6 +1,6 @@
 import { RequestCode, flag, optional, orElse, text } from '@batonmq/remoting';
 import { sentAs } from '@batonmq/remoting/internals';
-import { jsonBody, textBody } from '../bodies/codecs';
+import { configurationBody, jsonBody, textBody } from '../bodies/codecs';
 import { brokerData, clusterInfo, topicList, topicRouteData } from '../bodies/routes';
 import { object, or } from '../bodies/schemas';
 import { keyValues } from '../bodies/stats';
@@ -156,7 +156,7 @@ export const UpdateNamesrvConfig = defineRequest({
 
 export const GetNamesrvConfig = defineRequest({
   code: RequestCode.GET_NAMESRV_CONFIG,
-  response: { body: textBody },
+  response: { body: configurationBody },
   servedBy: 'namesrv',
   retry: 'idempotent',
   permissions: [readCluster],

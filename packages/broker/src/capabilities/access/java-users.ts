@@ -1,5 +1,4 @@
 import { AuthError, checkListedAccount } from '@batonmq/auth';
-import { parseProperties } from '@batonmq/config';
 import { textOf } from '@batonmq/host';
 import type { Steps } from '@batonmq/host/internals';
 import { Requests, entriesOf, javaUserStores, listedAccounts, type ListedAccount } from '@batonmq/protocol';
@@ -42,7 +41,7 @@ export class JavaUsers {
   private async copy(session: SyncSession, logEnd: number): Promise<void> {
     // Unlike the address, the id survives a move to another machine, and does not survive the loss of the store.
     const broker = String(this.core.replication?.state().masterBrokerId ?? session.master);
-    const config = parseProperties(await read(session, Requests.GetBrokerConfig));
+    const config = await read(session, Requests.GetBrokerConfig);
     const { hasUsers, hasPolicies } = javaUserStores(config);
     if (!hasUsers) return;
     const users = await read(session, Requests.AuthListUser);

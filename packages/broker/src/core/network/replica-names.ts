@@ -1,5 +1,4 @@
 import { NameServers } from '@batonmq/cluster-client';
-import { parseProperties } from '@batonmq/config';
 import { textOf, type Cancel, type Host } from '@batonmq/host';
 import { isHostName, resolveAhead } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
@@ -29,8 +28,9 @@ export function resolveReplicaNames({ host, config, remoting }: ReplicaNamesDeps
   async function resolveReplica(address: string): Promise<void> {
     resolveAhead(host.network, address);
     if (!haHosts.has(address)) {
-      const { body } = await remoting.invoke(address, Requests.GetBrokerConfig.request({}), TIMEOUT_MS);
-      const haHost = parseProperties(String(body ?? ''), address).get('brokerIP2');
+      const type = Requests.GetBrokerConfig;
+      const response = await remoting.invoke(address, type.request({}), TIMEOUT_MS);
+      const haHost = type.response.body.of(response).get('brokerIP2');
       if (haHost === undefined) return;
       haHosts.set(address, haHost);
     }

@@ -1,4 +1,5 @@
 import { codeOf } from '@batonmq/host';
+import { firstIndex } from '@batonmq/host/internals';
 import { PROPERTY, decodeMessage, propertyOf, BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message';
 import { LmqRepair } from '../damage/lmq-repair';
 import { UnitRepair } from '../damage/unit-repair';
@@ -158,7 +159,7 @@ export class ReadService {
     const queue = table.bounds(topic, queueId);
     if (queue instanceof LmqQueue) return queue.offsetAt(logOffset);
     let low = queue?.minOffset ?? 0;
-    let high = queue?.maxOffset ?? 0;
+    const high = queue?.maxOffset ?? 0;
 
     // Most callers ask for a recent offset, which needs none of the queue's old pages. Two units must agree, so that a
     // damaged one does not hide all the messages before it.
@@ -168,12 +169,7 @@ export class ReadService {
       if (first > 0 && first < second && second < logOffset) low = high - LAST_UNITS;
     }
 
-    while (low < high) {
-      const middle = Math.floor((low + high) / 2);
-      if (this.logOffsetOf(topic, queueId, middle) < logOffset) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return low + firstIndex(high - low, (index) => this.logOffsetOf(topic, queueId, low + index) >= logOffset);
   }
 
   /** For an offset that may be arbitrary, only a stored checksum justifies the search for damage. */

@@ -1,3 +1,4 @@
+import { firstIndex } from '@batonmq/host/internals';
 import { readInt64, storeTimestampPosition } from '@batonmq/message';
 import { isBlankUnit, unitPhy } from '../format/queue-unit';
 import type { CommitLog } from '../log/commit-log';
@@ -39,15 +40,12 @@ export class TimeSearch {
   search(queue: ReadableQueue, timestamp: number, boundary: 'LOWER' | 'UPPER'): number {
     const { minOffset, maxOffset } = queue;
     // The first offset whose message is later than the wanted time (UPPER) or not earlier (LOWER).
-    let low = minOffset;
-    let high = maxOffset;
-    while (low < high) {
-      const middle = Math.floor((low + high) / 2);
-      const time = this.timeAt(queue, middle);
-      if (boundary === 'LOWER' ? time >= timestamp : time > timestamp) high = middle;
-      else low = middle + 1;
-    }
-    return boundary === 'LOWER' ? low : Math.max(minOffset, low - 1);
+    const isReached = (index: number): boolean => {
+      const time = this.timeAt(queue, minOffset + index);
+      return boundary === 'LOWER' ? time >= timestamp : time > timestamp;
+    };
+    const first = minOffset + firstIndex(maxOffset - minOffset, isReached);
+    return boundary === 'LOWER' ? first : Math.max(minOffset, first - 1);
   }
 
   reset(): void {

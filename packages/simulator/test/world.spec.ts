@@ -199,14 +199,17 @@ it('fails with its seed if a loop keeps virtual time from advancing', async () =
 });
 
 it('starts with the same buffer pool, whatever its size and use were before', () => {
-  const firstAllocationAfter = (poolSize: number, allocations: number): number[] => {
+  // The offset of a slice would not do: Node.js 26 aligns each pool, so it depends on the pool's address.
+  const poolAfter = (poolSize: number, allocations: number) => {
     Buffer.poolSize = poolSize;
     for (let count = 0; count < allocations; count++) Buffer.allocUnsafe(1000);
     new World({ seed: 1 });
-    const { buffer, byteOffset } = Buffer.allocUnsafe(1);
-    return [buffer.byteLength, byteOffset];
+    const { buffer } = Buffer.allocUnsafe(8);
+    let freeBytes = 0;
+    while (Buffer.allocUnsafe(8).buffer === buffer) freeBytes += 8;
+    return { bytes: buffer.byteLength, freeBytes };
   };
-  expect(firstAllocationAfter(8192, 100)).toEqual(firstAllocationAfter(65_536, 133));
+  expect(poolAfter(8192, 100)).toEqual(poolAfter(65_536, 133));
 });
 
 it('shows the wait of an uncached read on a clock that many readings have put ahead', () => {

@@ -20,6 +20,7 @@ it('makes budgets count the parsed form of a small body', () => {
 
 it.each([
   ['a=1\r\n b=skipped\nc = x=y \nd=\n', { a: '1', c: 'x=y', d: '' }],
+  ['brokerName=\\u8ba2\\u5355\npath=C:\\\\u1234\n', { brokerName: '订单', path: 'C:\\\\u1234' }],
   ['#a=1\n!b=2\nno entry\n', {}],
   [
     'storePathRootDir=C:\\users\\store\nbrokerName=订单\n',

@@ -17,14 +17,20 @@ export const textBody: BodyCodec<string> = {
   encode: (text) => Buffer.from(text, 'utf8'),
 };
 
+/** Also matches an escaped backslash, so that a `u` after it is not taken for an escape. */
+const UNICODE_ESCAPE = /\\\\|\\u([\da-f]{4})/g;
+
+const withoutUnicodeEscapes = (text: string): string =>
+  text.replace(UNICODE_ESCAPE, (all, hex?: string) => (hex ? String.fromCharCode(Number.parseInt(hex, 16)) : all));
+
 /**
- * A server's configuration, as `key=value` lines; encoded from that text. Values are read as they were written, because
- * RocketMQ does not escape them (remoting.md 20): a backslash in a Windows path is not an escape.
+ * A server's configuration, as `key=value` lines; encoded from that text. Only `\uXXXX` is decoded, which BatonMQ writes
+ * for characters beyond ASCII. RocketMQ escapes nothing (remoting.md 20), so any other backslash may belong to a path.
  */
 export const configurationBody: BodyCodec<ReadonlyMap<string, string>, string> = {
   ...textBody,
   of(command) {
-    const lines = textBody.of(command).split(/\r?\n/);
+    const lines = withoutUnicodeEscapes(textBody.of(command)).split(/\r?\n/);
     const entries = lines.filter((line) => /^[^#!\s].*=/.test(line));
     return new Map(
       entries.map((line) => [line.slice(0, line.indexOf('=')).trim(), line.slice(line.indexOf('=') + 1).trim()]),

@@ -1,6 +1,6 @@
-import { brokerAddresses, parseProperties, storePaths } from '@batonmq/config';
+import { brokerAddresses, storePaths } from '@batonmq/config';
 import { CheckedFile } from '@batonmq/host/internals';
-import { Requests, textBody } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
 import { ResponseCode, decodeReply } from '@batonmq/remoting';
 import type { BrokerCore } from '../core';
 
@@ -69,8 +69,7 @@ export class ClassicMasterWatch {
     if (response === undefined || response.code === ResponseCode.REQUEST_CODE_NOT_SUPPORTED) return false;
     // After a denial, the route is all that is known. ACL 1.0 denies with SYSTEM_ERROR, so every rejection counts.
     if (response.code !== ResponseCode.SUCCESS) return true;
-    // Not the request's own decoder: names may have characters beyond ASCII, which a BatonMQ broker escapes.
-    const keys = parseProperties(textBody.of(response));
+    const keys = decodeReply(type, response).body;
     return (
       keys.get('brokerClusterName') === config.brokerClusterName &&
       keys.get('brokerName') === config.brokerName &&

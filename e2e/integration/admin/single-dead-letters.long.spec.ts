@@ -1,7 +1,8 @@
 import { Admin, type DeadLetter, type DeadLetterSelection } from '@batonmq/admin';
 import { NonRetryableError, type Delivery } from '@batonmq/client';
 import { prometheusText } from '@batonmq/metrics';
-import { RequestCode, ResponseCode } from '@batonmq/remoting';
+import { Requests } from '@batonmq/protocol';
+import { RemotingClient, RequestCode, ResponseCode } from '@batonmq/remoting';
 import { fillingDisk } from '../broker/full-disk/filling-disk';
 import { text } from '../support/client-fixture';
 
@@ -70,13 +71,16 @@ const identityOf = ({
   body,
 });
 
+const EXTENSIONS: number[] = [RequestCode.REQUEUE_DEAD_LETTERS, RequestCode.REDRIVE_DEAD_LETTERS];
+
 it.each([
-  ['BatonMQ', false],
-  ['RocketMQ', true],
-])('keeps the letters that it passes over as they are, and in order, with the requests of %s', async (_, isJava) => {
+  ['BatonMQ', undefined],
+  ['RocketMQ', ResponseCode.REQUEST_CODE_NOT_SUPPORTED],
+  ['an older broker with access control', ResponseCode.NO_PERMISSION],
+])('keeps the letters that it passes over as they are, and in order, with the requests of %s', async (_, refusal) => {
   const at = await withLetters({ brokers: 2 });
   const deadLetters = at.operator(({ code }, invoke) =>
-    isJava && code === RequestCode.REQUEUE_DEAD_LETTERS ? { code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED } : invoke(),
+    refusal !== undefined && EXTENSIONS.includes(code) ? { code: refusal } : invoke(),
   );
   const declined = (await at.waiting({ reason: 'declined' })).map(identityOf);
 
@@ -117,9 +121,69 @@ it('writes nothing for an empty selection, and counts only the waiting letters i
   expect(findings.map(({ kind }) => kind)).not.toContain('dead-letters');
 });
 
+describe('a redrive to the group', () => {
+  const retriesOf = (at: Awaited<ReturnType<typeof withLetters>>) =>
+    at.master().store.read('%RETRY%billing', 0, 0, { maxCount: 100 }).messages;
+
+  it('takes one request, keeps the order, and stores each letter once', async () => {
+    const at = await withLetters();
+    const letters = await at.waiting();
+    const codes: number[] = [];
+    const deadLetters = at.operator(({ code }, invoke) => {
+      codes.push(code);
+      return invoke();
+    });
+    const logEnd = at.master().store.log.maxOffset();
+
+    expect(await at.run(deadLetters.redrive('billing'))).toBe(8);
+    await at.pass(5000);
+    expect(codes.filter((code) => code === RequestCode.REDRIVE_DEAD_LETTERS)).toHaveLength(1);
+    expect(codes).not.toContain(RequestCode.CONSUMER_SEND_MSG_BACK);
+    expect(at.redriven).toEqual(letters.map((letter) => text(letter).trim()));
+    expect(retriesOf(at).map(({ reconsumeTimes }) => reconsumeTimes)).toEqual(letters.map(({ attempt }) => attempt));
+    expect(at.master().store.log.maxOffset() - logEnd).toBeLessThan(2 * 8 * letters[0]!.body.length);
+  });
+
+  it('lets no letter overtake one that is rejected, and keeps them all waiting', async () => {
+    const at = await withLetters();
+    const { store } = at.master();
+    const putDerived = store.putDerived.bind(store);
+    let copies = 0;
+    jest.spyOn(store, 'putDerived').mockImplementation((message) => {
+      if (message.topic === '%RETRY%billing') copies++;
+      const isSecond = message.topic === '%RETRY%billing' && copies === 2;
+      return putDerived(isSecond ? { ...message, properties: 'x'.repeat(40_000) } : message);
+    });
+
+    await expect(at.run(at.admin.deadLetters.redrive('billing'))).rejects.toMatchObject({ code: 'REQUEST_FAILED' });
+    await at.pass(5000);
+    expect([retriesOf(at).length, (await at.waiting()).length]).toEqual([1, 8]);
+  });
+
+  it('drops no letter of a group whose retries are disabled', async () => {
+    const at = await withLetters();
+    await at.run(at.admin.groups.save(at.cluster.master!.address, { groupName: 'billing', retryQueueNums: 0 }));
+    expect(await at.run(at.admin.deadLetters.redrive('billing'))).toBe(8);
+    await at.pass(5000);
+    expect(at.redriven).toHaveLength(8);
+  });
+
+  it('copies from no other topic', async () => {
+    const at = await withLetters();
+    const [{ topic }] = (await at.waiting()) as [DeadLetter];
+    const request = Requests.RedriveDeadLetters.request(
+      { group: 'billing', topic, queueId: 0 },
+      { letters: [{ queueOffset: 0 }] },
+    );
+    const client = new RemotingClient(at.cluster.client('forger'));
+    const { code } = await at.run(client.invoke(at.cluster.master!.address, request, 3000));
+    expect([code, retriesOf(at)]).toEqual([ResponseCode.INVALID_PARAMETER, []]);
+  });
+});
+
 describe.each(['the tool', 'the master'])('when %s is killed', (victim) => {
   it.each([
-    ['CONSUMER_SEND_MSG_BACK', RequestCode.CONSUMER_SEND_MSG_BACK],
+    ['REDRIVE_DEAD_LETTERS', RequestCode.REDRIVE_DEAD_LETTERS],
     ['REQUEUE_DEAD_LETTERS', RequestCode.REQUEUE_DEAD_LETTERS],
     ['UNLOCK_BATCH_MQ', RequestCode.UNLOCK_BATCH_MQ],
   ])('at %s, no letter is lost', async (_, fatalCode) => {

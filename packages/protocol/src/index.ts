@@ -74,7 +74,7 @@ export { isReplicatedChange } from './is-replicated-change';
 export { isFromApplication } from './is-from-application';
 export { PAGE_ROWS, type LagSum, type QueueBacklog, type QueueTrend } from './bodies/stats';
 export { whyNeverMatches, type ExistingNames } from './never-matches';
-export { MAX_REQUEUED_LETTERS } from './requests/dead-letters';
+export { MAX_LETTERS_PER_REQUEST } from './requests/dead-letters';
 export { TOOLS_GROUP, isInternalGroup } from './internal-groups';
 export { diagnosticsField, readDiagnostics } from './diagnostics-field';
 export { readSymptoms, symptomsField, type RedeliveryReport, type SlowSendsReport } from './symptom-fields';

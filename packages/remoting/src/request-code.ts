@@ -193,6 +193,8 @@ export const RequestCode = {
   GET_PERMITTED_CONFIGS: 30073,
   /** For tools: appends the dead letters again that a redrive or discard passes over. */
   REQUEUE_DEAD_LETTERS: 30090,
+  /** For tools: returns many dead letters to their group. */
+  REDRIVE_DEAD_LETTERS: 30091,
   POP_MESSAGE: 200050,
   ACK_MESSAGE: 200051,
   PEEK_MESSAGE: 200052,

@@ -1,13 +1,14 @@
 import { BrokerOffsetStore, type MessageQueue, type Session } from '@batonmq/client/internals';
-import { ClientError, succeeded } from '@batonmq/cluster-client';
+import { ClientError } from '@batonmq/cluster-client';
 import { shellWord } from '@batonmq/host/internals';
 import { RETRY_PREFIX } from '@batonmq/message';
-import { Requests, originalTopic, type ConsumerConnection } from '@batonmq/protocol';
+import { originalTopic, type ConsumerConnection } from '@batonmq/protocol';
 import { mapLimited } from '../concurrency';
 import { filterAccepts } from '../filter-accepts';
 import type { GroupAdmin } from '../groups';
 import type { MessageAdmin } from '../messages';
 import { inKeyOrder } from './in-key-order';
+import { returnToGroup } from './return-to-group';
 import type { DeadLetter } from './selection';
 
 /** How some letters of one queue leave it. */
@@ -50,7 +51,7 @@ export const toGroup =
     const topicOf = (letter: DeadLetter): string =>
       originalTopic(letter.properties.get('RETRY_TOPIC') ?? letter.topic, group);
     const send: Departure['send'] = (accepted) =>
-      inKeyOrder(accepted, (letter) => sendBack(session, group, queue, letter, poppedTopics && topicOf(letter)));
+      returnToGroup(session, group, queue, accepted, (letter) => poppedTopics && topicOf(letter));
 
     if (poppedTopics === undefined) {
       const retryQueue = { topic: RETRY_PREFIX + group, brokerName, queueId: 0 };
@@ -81,29 +82,4 @@ function refusalOf(letter: DeadLetter | undefined, problemOf: (letter: DeadLette
   const selection = letter.messageId === '' ? '-m 1' : `-i ${shellWord(letter.messageId)}`;
   const hint = `start one, or name a topic to publish to; in mqadmin, ${selection} -t <topic> publishes only this letter`;
   return { letter, error: new ClientError('BAD_OPTION', problemOf(letter), { hint }) };
-}
-
-/**
- * A send to the retry topic would not do: brokers dead-letter it again while an ordered consumer holds a lock.
- * @param popTopic the topic with which gRPC members pop the message; undefined if push consumers pull it
- */
-async function sendBack(
-  session: Session,
-  group: string,
-  queue: MessageQueue,
-  { physicalOffset: offset, messageId }: DeadLetter,
-  popTopic: string | undefined,
-): Promise<void> {
-  const request = Requests.ConsumerSendMsgBack.request({
-    offset,
-    group,
-    delayLevel: 1,
-    originMsgId: messageId,
-    originTopic: queue.topic,
-    unitMode: false,
-    maxReconsumeTimes: 2 ** 31 - 1,
-    bname: queue.brokerName,
-    popTopic,
-  });
-  succeeded(await session.invokeMaster(queue, request), `redriving message ${messageId}`);
 }

@@ -1,4 +1,4 @@
-import { MAX_REQUEUED_LETTERS } from '@batonmq/protocol';
+import { MAX_LETTERS_PER_REQUEST } from '@batonmq/protocol';
 import type { DeadLetter } from './selection';
 
 /** Consecutive letters of a queue. Once both lists are done, the offset of the handled letters may move to `next`. */
@@ -32,7 +32,7 @@ export async function* planSteps(
     if (left === 0 && !hasPassed) break;
     const isTaken = left > 0 && isSelected(letter);
     const count = step.selected.length + step.passed.length;
-    if (count === MAX_REQUEUED_LETTERS || bytes >= STEP_BYTES || (count > 0 && !isTaken && !hasPassed)) {
+    if (count === MAX_LETTERS_PER_REQUEST || bytes >= STEP_BYTES || (count > 0 && !isTaken && !hasPassed)) {
       yield step;
       step = { selected: [], passed: [], next: 0 };
       bytes = 0;

@@ -2,14 +2,9 @@ import { FAILURE_REASON, copyOf, sendRequest, type MessageQueue, type Session } 
 import { succeeded } from '@batonmq/cluster-client';
 import { DEAD_SINCE, RETRY_PREFIX } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
-import { ResponseCode } from '@batonmq/remoting';
+import { copyAtBroker } from './copy-at-broker';
 import { inKeyOrder } from './in-key-order';
 import type { DeadLetter } from './selection';
-
-/** A Java broker does not know the request, and a letter in tiered storage may have left the broker's log. */
-const MUST_BE_SENT: readonly number[] = [ResponseCode.REQUEST_CODE_NOT_SUPPORTED, ResponseCode.QUERY_NOT_FOUND];
-/** The broker may have to read the letters from its disk. */
-const ATTEMPT_TIMEOUT_MS = 15_000;
 
 /** Appends letters to their queue again, with id, time, reason and attempts. @throws ClientError REQUEST_FAILED */
 export async function requeue(
@@ -22,11 +17,7 @@ export async function requeue(
   const what = `keeping the dead letters that are not selected on ${queue.brokerName}`;
   const queueOffsets = letters.map(({ queueOffset }) => queueOffset);
   const request = Requests.RequeueDeadLetters.request({ group, queueId: queue.queueId }, { queueOffsets });
-  const response = await session.invokeMaster(queue, request, {
-    attemptTimeoutMs: ATTEMPT_TIMEOUT_MS,
-    deadlineMs: session.host.clock.monotonicMs() + 2 * ATTEMPT_TIMEOUT_MS,
-  });
-  if (!MUST_BE_SENT.includes(response.code)) return void succeeded(response, what);
+  if (await copyAtBroker(session, queue, request, what)) return;
 
   await inKeyOrder(letters, async (letter) =>
     succeeded(await session.invokeMaster(queue, copyRequest(session, group, letter)), what),

@@ -24,8 +24,8 @@ const withoutUnicodeEscapes = (text: string): string =>
   text.replace(UNICODE_ESCAPE, (all, hex?: string) => (hex ? String.fromCharCode(Number.parseInt(hex, 16)) : all));
 
 /**
- * A server's configuration, as `key=value` lines; encoded from that text. Only `\uXXXX` is decoded, which BatonMQ writes
- * for characters beyond ASCII. RocketMQ escapes nothing (remoting.md 20), so any other backslash may belong to a path.
+ * A server's configuration, as `key=value` lines; encoded from that text. Only `\uXXXX` is decoded, which BatonMQ
+ * writes beyond ASCII. RocketMQ escapes nothing (remoting.md 20), so any other backslash may belong to a path.
  */
 export const configurationBody: BodyCodec<ReadonlyMap<string, string>, string> = {
   ...textBody,

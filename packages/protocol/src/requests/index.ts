@@ -1,6 +1,6 @@
 export * from './send';
 export * from './pull';
-export { RequeueDeadLetters } from './dead-letters';
+export { RedriveDeadLetters, RequeueDeadLetters } from './dead-letters';
 export * from './pop';
 export * from './lite';
 export * from './offsets';

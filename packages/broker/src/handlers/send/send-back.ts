@@ -3,25 +3,13 @@ import { yieldToEventLoop } from '@batonmq/host/internals';
 import type { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type Incoming, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { Payer } from '@batonmq/remoting/internals';
-import {
-  DEAD_SINCE,
-  decodeMessage,
-  decodeMessages,
-  DLQ_PREFIX,
-  encodeProperties,
-  propertyOf,
-  RETRY_PREFIX,
-  MAX_PROPERTIES_BYTES,
-  type ReceivedMessage,
-} from '@batonmq/message';
-import { bornHost } from '../../core/write/born-host';
+import { decodeMessage, DLQ_PREFIX, propertyOf, RETRY_PREFIX, type StoredMessage } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
-import { FIRST_POP_TIME } from '../../core/read/retry-owner';
 import type { Charges } from '../../core/limits/table-limits';
 import { ensureTopic } from '../../core/topics/create-topic';
-import { PERM_WRITE } from '../../core/topics/topic-config';
 import { findFailedMessages } from './failed-messages';
-import { offsetIdOf } from '../../core/records/offset-id';
+import { popRedriveOf } from '../../core/write/pop-redrive';
+import { failedCopyOf, writableRetryTopic } from './retries';
 
 type Header = ReturnType<typeof Requests.ConsumerSendMsgBack.header.decode>;
 
@@ -71,15 +59,15 @@ export class SendBack {
     const copiedBytes = failed.reduce((sum, { length }) => sum + length, 0);
     const bytes = copiedBytes + COPY_BYTES * failed.length;
     budgets.copied(request, copiedBytes);
-    const put = async (original: ReceivedMessage) =>
+    const put = async (original: StoredMessage) =>
       this.put(this.copy(original, header, max, charges), header.group, payer);
     return budgets.holding(request, () => this.inParts(failed, put), bytes);
   }
 
   private redrive(header: Header, topic: string, request: RemotingCommand): Promise<Response> {
-    const { popRedrive, budgets, limits } = this.deps;
+    const { budgets, limits } = this.deps;
+    const popRedrive = popRedriveOf(this.deps);
     const { group } = header;
-    if (popRedrive === undefined) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'this broker serves no pops');
     const [record] = findFailedMessages(this.deps, header, request) as [Buffer];
     const copy = popRedrive(decodeMessage(record), { topic, group }, limits.of(request));
     budgets.copied(request, record.length);
@@ -95,16 +83,13 @@ export class SendBack {
   /** Ends with the first part that fails. */
   private async inParts(
     records: readonly Buffer[],
-    put: (original: ReceivedMessage) => Promise<Response>,
+    put: (original: StoredMessage) => Promise<Response>,
   ): Promise<Response> {
     for (let at = 0; at < records.length; at += COPIES_PER_TICK) {
       if (at > 0) await yieldToEventLoop(this.deps.host.timers);
       this.requireMaster();
       const responses = await Promise.all(
-        records
-          .slice(at, at + COPIES_PER_TICK)
-          .flatMap(decodeMessages)
-          .map(put),
+        records.slice(at, at + COPIES_PER_TICK).map((record) => put(decodeMessage(record))),
       );
       const failure = responses.find(({ code }) => code !== ResponseCode.SUCCESS);
       if (failure !== undefined) return failure;
@@ -139,56 +124,16 @@ export class SendBack {
     }
     if (header.delayLevel >= 0) {
       if (group.retryQueueNums <= 0) return { failed: [], max: 0 };
-      const retryTopic = ensureTopic(topics, RETRY_PREFIX + header.group, group.retryQueueNums, charges);
-      if ((retryTopic.perm & PERM_WRITE) === 0) {
-        throw new RequestRejected(ResponseCode.NO_PERMISSION, `the topic ${retryTopic.topicName} is not writable`);
-      }
+      writableRetryTopic(topics, header.group, group.retryQueueNums, charges);
     }
     const max = header.maxReconsumeTimes ?? group.retryMaxTimes;
     return { failed: findFailedMessages(this.deps, header, request), max };
   }
 
-  private copy(original: ReceivedMessage, header: Header, max: number, charges: Charges): MessageInput {
+  private copy(original: StoredMessage, header: Header, max: number, charges: Charges): MessageInput {
     const dead = original.reconsumeTimes >= max || header.delayLevel < 0;
     const topic = ensureTopic(this.deps.topics, (dead ? DLQ_PREFIX : RETRY_PREFIX) + header.group, 1, charges);
-
-    const properties = new Map(original.properties);
-    if (!properties.has('RETRY_TOPIC')) properties.set('RETRY_TOPIC', original.topic);
-    if (!properties.has('ORIGIN_MESSAGE_ID')) {
-      properties.set('ORIGIN_MESSAGE_ID', offsetIdOf(bornHost(original.storeHost), original.physicalOffset));
-    }
-
-    // A redriven letter that fails again is a new dead letter.
-    properties.delete(DEAD_SINCE);
-    properties.delete('DELAY');
-    if (!dead) properties.delete(FIRST_POP_TIME);
-    if (!dead) {
-      properties.set(
-        'DELAY',
-        String(header.delayLevel === 0 ? FIRST_DELAY_LEVEL + original.reconsumeTimes : header.delayLevel),
-      );
-    }
-
-    let text = encodeProperties(properties);
-    if (dead && Buffer.byteLength(text) > MAX_PROPERTIES_BYTES) {
-      // Otherwise the message would be redelivered forever.
-      for (const name of ['ORIGIN_MESSAGE_ID', 'RETRY_TOPIC']) {
-        if (!original.properties.has(name)) properties.delete(name);
-      }
-      text = encodeProperties(properties);
-    }
-
-    return {
-      topic: topic.topicName,
-      queueId: 0,
-      flag: original.flag,
-      sysFlag: original.sysFlag,
-      bornTimestamp: original.bornTimestamp,
-      bornHost: bornHost(original.bornHost),
-      reconsumeTimes: original.reconsumeTimes + 1,
-      preparedTransactionOffset: 0,
-      body: original.body,
-      properties: text,
-    };
+    const level = header.delayLevel === 0 ? FIRST_DELAY_LEVEL + original.reconsumeTimes : header.delayLevel;
+    return failedCopyOf(original, topic.topicName, dead ? undefined : level);
   }
 }

@@ -16,7 +16,8 @@ function runsOf(results, rows) {
   /** @type {Map<string, Row[]>} */
   const runs = new Map();
   for (const row of rows) {
-    const systems = systemsOf(results).map(({ id, name }) => `${name} ${row.versions?.[id] ?? 'n/a'}`);
+    const { versions = {} } = row;
+    const systems = systemsOf(results).flatMap(({ id, name }) => (id in versions ? `${name} ${versions[id]}` : []));
     const run = `Commit ${row.commit ?? 'n/a'}; ${systems.join(', ')}`;
     runs.set(run, [...(runs.get(run) ?? []), row]);
   }

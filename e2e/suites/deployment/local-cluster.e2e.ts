@@ -3,6 +3,7 @@ import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Producer } from '@batonmq/client';
+import { LocalCluster } from 'batonmq';
 import type { DemoResult } from 'batonmq/internals';
 import { failover } from '../examples/local-cluster';
 import { eventually, within } from '../../harness/deadline';
@@ -54,6 +55,20 @@ describe('the local cluster', () => {
     temporary = mkdtempSync(join(tmpdir(), 'batonmq-e2e-'));
   });
   afterEach(() => rmSync(temporary, { recursive: true, force: true }));
+
+  it('serves remoting clients through its proxy, which advertises the address that it listens on', async () => {
+    const cluster = new LocalCluster({ directory: join(temporary, 'cluster'), brokers: 1, proxy: true });
+    await cluster.start();
+    const [host, grpcPort] = cluster.grpcEndpoint!.split(':');
+    const producer = new Producer({ nameServers: `${host}:${Number(grpcPort) + 1}` });
+    try {
+      await cluster.createTopic('orders', 1);
+      expect(await producer.send({ topic: 'orders', body: 'a book' })).toMatchObject({ queueOffset: 0 });
+    } finally {
+      await producer.stop();
+      await cluster.stop();
+    }
+  });
 
   it('demo --json: three failovers, nothing lost, one JSON line, nothing left behind', async () => {
     const { out, exit } = launch(['demo', '--json'], temporary);

@@ -57,7 +57,7 @@ export const proxyConfig = schema('proxy', {
   }),
   remotingAccessAddr: asHost(
     optionalText({
-      doc: 'broker host advertised to remoting clients; default: the address of this machine',
+      doc: 'broker host advertised to remoting clients; default: bindAddress if set, or the address of this machine',
     }),
   ),
   remotingAccessPort: int(0, {

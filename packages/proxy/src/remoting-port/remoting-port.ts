@@ -1,4 +1,5 @@
 import type { NameServers } from '@batonmq/cluster-client';
+import { isWildcard } from '@batonmq/config';
 import type { Connection, Host, Lifecycle } from '@batonmq/host';
 import { expiringCertificateMs } from '@batonmq/host/internals';
 import type { Distribution } from '@batonmq/metrics';
@@ -82,7 +83,8 @@ export class RemotingPort implements Lifecycle {
     this.siblings = deps.siblings && new SiblingRequests(host, deps.sessions, deps.operators, deps.siblings);
     this.groups = new ReplicaGroups(host, deps.brokers, () => this.restoreRegistrations());
 
-    const { remotingAccessAddr = host.machine.address, remotingAccessPort } = config;
+    const ownAddress = isWildcard(config.bindAddress) ? host.machine.address : config.bindAddress;
+    const { remotingAccessAddr = ownAddress, remotingAccessPort } = config;
     this.routes = new AdvertisedRoutes({
       nameServers: deps.nameServers,
       clusterName: config.rocketMQClusterName,

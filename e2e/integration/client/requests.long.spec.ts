@@ -52,6 +52,13 @@ it('registers once with each master, also for concurrent requests', async () => 
 
 it('delays no request to one master while another one does not respond', async () => {
   const { groups, cluster, timeRequest } = await startRequests();
+  await timeRequest('broker-a');
+  cluster.world.partition(['requester', 'expert'], [groups.master('broker-b').name]);
+  for (let count = 0; count < 6; count++) expect(await timeRequest('broker-a')).toBeLessThan(500);
+});
+
+it('waits for no heartbeat to a master that has never responded', async () => {
+  const { groups, cluster, timeRequest } = await startRequests();
   cluster.world.partition(['requester'], [groups.master('broker-b').name]);
   for (let count = 0; count < 3; count++) expect(await timeRequest('broker-a')).toBeLessThan(500);
 });

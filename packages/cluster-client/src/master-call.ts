@@ -49,6 +49,8 @@ export interface MasterCall<T extends MasterTarget = MasterTarget> {
   readonly rules?: RetryRules;
   /** Called for each response that is retryable. */
   onRejection?(target: T): void;
+  /** Called for each attempt that has ended without a response. */
+  onNoResponse?(target: T): void;
   /** Called after each failed attempt or lookup. False ends the call before its deadline. */
   mayRetry?(): boolean;
   /** Whether the caller has disconnected. Checked before and after each attempt. */

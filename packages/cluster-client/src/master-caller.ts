@@ -188,6 +188,7 @@ export class MasterCaller {
           if (limitOf(response) === undefined) lookup.reportFailure?.(target.address);
         } catch (error) {
           this.checkActive(call);
+          call.onNoResponse?.(target);
           if (!call.isAbandoned?.()) lookup.reportFailure?.(target.address);
           if (!(rules?.retriesError(error) ?? mayResend(type, error))) throw error;
           problem = rejection === undefined ? error : afterRejection(error, rejection.response);

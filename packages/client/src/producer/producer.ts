@@ -180,10 +180,12 @@ export class Producer<T = unknown> extends Client {
       const copied = Object.fromEntries(
         ['CORRELATION_ID', 'REPLY_TO_CLIENT', 'TTL'].map((name) => [name, property(name)]),
       );
+      // That master has just served both clients, so it responds and knows the requester.
+      const preferredBroker = request.brokerName;
       await this.publish(
         { topic: `${property('CLUSTER')}_REPLY_TOPIC`, body },
         { ...copied, MSG_TYPE: 'reply' },
-        (outgoing) => this.publisher.send(outgoing, options, 0, Requests.SendReplyMessageV2),
+        (outgoing) => this.publisher.send({ ...outgoing, preferredBroker }, options, 0, Requests.SendReplyMessageV2),
       );
     });
   }

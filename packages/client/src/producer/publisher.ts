@@ -31,6 +31,8 @@ export interface OutgoingMessage {
   readonly properties: string;
   /** Whether its sender waits for a reply. */
   readonly isRequest?: boolean;
+  /** The replica group that gets the first attempt, if it has the topic and its master is not avoided. */
+  readonly preferredBroker?: string;
 }
 
 /** Encodes messages and sends them to a queue. */
@@ -135,6 +137,25 @@ export class Publisher {
     return position.next++;
   }
 
+  /** @returns a function that selects the queue of each attempt */
+  private selectorOf({ message, preferredBroker }: OutgoingMessage): (route: TopicRoute) => Target | undefined {
+    const key = message.queueId === undefined ? message.orderKey : undefined;
+    const isAvoided = (address: string): boolean => this.sender.avoids(message.topic, address);
+    let brokerToTry = preferredBroker;
+    return (route) => {
+      if (message.liteTopic !== undefined) {
+        const queue = this.liteTopics.queueOf(message.topic, route, message.liteTopic);
+        return queue && onBroker(queue.brokerName, queue.queueId)(route);
+      }
+      if (key !== undefined) return queueOfKey(route, key, message.brokerName);
+
+      const position = this.nextPosition(message);
+      const preferred = brokerToTry === undefined ? undefined : nextQueue(route, position, { brokerName: brokerToTry });
+      brokerToTry = undefined;
+      return preferred && !isAvoided(preferred.address) ? preferred : nextQueue(route, position, message, isAvoided);
+    };
+  }
+
   /** The master that stores a request may be the only one, and so must be able to push the reply at once. */
   private async onceRegistered(target: Target | undefined): Promise<Target | undefined> {
     if (target !== undefined) await this.heartbeats.register(target.address);
@@ -154,18 +175,9 @@ export class Publisher {
       );
     }
 
-    const { message, isRequest } = batch[0] as OutgoingMessage;
-    const key = message.queueId === undefined ? message.orderKey : undefined;
-    const select = (route: TopicRoute) => {
-      if (message.liteTopic !== undefined) {
-        const queue = this.liteTopics.queueOf(message.topic, route, message.liteTopic);
-        return queue && onBroker(queue.brokerName, queue.queueId)(route);
-      }
-      return key === undefined
-        ? nextQueue(route, this.nextPosition(message), message, (address) => this.sender.avoids(message.topic, address))
-        : queueOfKey(route, key, message.brokerName);
-    };
-
+    const first = batch[0] as OutgoingMessage;
+    const { message, isRequest } = first;
+    const select = this.selectorOf(first);
     const { response, target, attempts } = await this.sender.untilAcknowledged(
       message.topic,
       isRequest ? (route) => this.onceRegistered(select(route)) : select,

@@ -23,7 +23,7 @@ export interface QueueConstraint {
 
 /**
  * Selects a queue round-robin among the brokers that have a master. Every queue gets the same share. The order is queue
- * 0 of each broker, then queue 1 of each, and so on, so that a retry goes to another broker.
+ * 0 of each broker, then queue 1 of each, and so on.
  * @param roundRobin the send counter
  * @param isAvoided whether the master at an address is chosen only if there is no other
  */

@@ -11,9 +11,9 @@ interface Waiting {
 }
 
 /**
- * Keeps a requester registered with the masters of its topics. A replier sends to any master, and only one that knows
- * the requester can push the reply (broker.md 16). The others reject it, and the replier tries another master, so no
- * request has to wait for these heartbeats.
+ * Keeps a requester registered with the masters of its topics. A replier may send to any master, and only one that
+ * knows the requester can push the reply (broker.md 16). The others reject it, and the replier tries another master, so
+ * no request has to wait for these heartbeats.
  */
 export class ReplyPaths {
   /** By topic, while it has requests without a reply. */

@@ -6,6 +6,7 @@ import { REQUEST_TIMEOUT_MS, type Session } from '../session/session';
 import type { ProducerOptions, SendOptions } from './options';
 import type { Target } from './queue-selector';
 import { RejectingMasters } from './rejecting-masters';
+import { SilentMasters } from './silent-masters';
 
 /** Responses that a producer retries, besides those of a broker that is not master (broker.md 2.6). */
 const RETRYABLE = new Set<number>([
@@ -27,17 +28,19 @@ const isUnknownQueue = ({ code, remark = '' }: RemotingCommand): boolean =>
 /** Retries a producer's request until it is acknowledged or times out. */
 export class Sender {
   private readonly rejecting: RejectingMasters;
+  private readonly silent: SilentMasters;
 
   constructor(
     private readonly session: Session,
     private readonly options: Pick<ProducerOptions, 'sendTimeoutMs' | 'attemptTimeoutMs'>,
   ) {
     this.rejecting = new RejectingMasters(session.host.clock);
+    this.silent = new SilentMasters(session.host.clock);
   }
 
-  /** Whether a master keeps rejecting the topic's sends, so that another one should be chosen if possible. */
+  /** Whether a master does not respond or keeps rejecting the topic's sends, so that another one is better. */
   avoids(topic: string, address: string): boolean {
-    return this.rejecting.pauseMs(topic, address) > 0;
+    return this.silent.isAvoided(address) || this.rejecting.pauseMs(topic, address) > 0;
   }
 
   /**
@@ -52,7 +55,7 @@ export class Sender {
     { signal, timeoutMs = this.options.sendTimeoutMs ?? 10_000 }: SendOptions = {},
     hasFixedQueue = false,
   ): Promise<CallResult<Target>> {
-    const { session, rejecting } = this;
+    const { session, rejecting, silent } = this;
     let forbidden = 0;
     let wasRejected = false;
     try {
@@ -68,16 +71,22 @@ export class Sender {
           // A first attempt never waits, so that every send learns why it fails, and a recovery is noticed at once.
           return wasRejected ? this.afterPause(topic, target) : target;
         },
-        request,
+        request: (target) => {
+          silent.noteAttempt(target.address);
+          return request(target);
+        },
         isRetryable: (response) => {
           if (response.code === ResponseCode.NO_PERMISSION) return ++forbidden < MAX_FORBIDDEN;
           return RETRYABLE.has(response.code) || (!hasFixedQueue && isUnknownQueue(response));
         },
         onRejection: ({ address }) => {
           wasRejected = true;
+          silent.noteResponse(address);
           rejecting.noteRejection(topic, address);
         },
+        onNoResponse: ({ address }) => silent.noteSilence(address),
       });
+      silent.noteResponse(result.target.address);
       const { code, remark = '' } = result.response;
       if (code !== ResponseCode.SUCCESS) {
         throw new ClientError('REQUEST_FAILED', `code ${code}: ${remark}`, { responseCode: code });

@@ -76,6 +76,8 @@ const send = (open) => row('send', 'send', ['send'], open);
 const PLAIN_SENDS = send(allFour(CONCURRENT));
 const afterSends = (id, title, open, options = {}) => row(id, title, [], open, { warmedBy: PLAIN_SENDS, ...options });
 
+const SINGLE_SENDS = afterSends('single', 'send one at a time', both(withShape(sendLoad, SINGLE)), { roundMs: 3000 });
+
 const FEATURES = [
   afterSends('timer', 'send timer messages', both(withShape(timerLoad, CONCURRENT)), {
     paths: ['timer'],
@@ -139,6 +141,8 @@ const configuration = (id, title, options, rows) => ({
 
 /** With a lower minimum, a slow replica could drop out, and sends would be measured with two. */
 const THREE = { replicas: 3, minInSync: 3 };
+
+const SYNCED = { flushDiskType: 'SYNC_FLUSH' };
 
 /** RocketMQ needs these for lite topics. They slow down its other sends, so no other row has them. */
 const LITE_PROPERTIES = {
@@ -238,12 +242,16 @@ export const CONFIGURATIONS = [
       roundMs: 3000,
     }),
   ]),
-  configuration('sync', 'three replicas, `SYNC_FLUSH`', { ...THREE, properties: { flushDiskType: 'SYNC_FLUSH' } }, [
+  configuration('sync', 'three replicas, `SYNC_FLUSH`', { ...THREE, properties: SYNCED }, [
     headline(send(both(sends))),
-    afterSends('single', 'send one at a time', both(withShape(sendLoad, SINGLE)), { roundMs: 3000 }),
+    SINGLE_SENDS,
     ...latenessRows('timer', 'timer messages'),
     ...latenessRows('level', 'a delay level'),
     ...FEATURES,
+  ]),
+  configuration('sync-alone', 'one replica, `SYNC_FLUSH`', { replicas: 1, properties: SYNCED }, [
+    { ...send(both(sends)), roundMs: 3000 },
+    SINGLE_SENDS,
   ]),
   configuration('distant', 'three replicas, 2 ms round trip', { ...THREE, delayMs: 1 }, [
     send(both(withShape(scenarios.distantLoad, CONCURRENT))),

@@ -49,6 +49,11 @@ const TITLES = {
   'sync/timer': { en: 'Send timer messages with `SYNC_FLUSH`', zh: '发送定时消息，`SYNC_FLUSH`' },
   'sync/transaction': { en: 'Send and commit transactions with `SYNC_FLUSH`', zh: '发送并提交事务消息，`SYNC_FLUSH`' },
   'sync/pop': { en: 'Pop and acknowledge with `SYNC_FLUSH`', zh: 'Pop 消费并确认，`SYNC_FLUSH`' },
+  'sync-alone/send': { en: 'Send with `SYNC_FLUSH`, one replica', zh: '发送，`SYNC_FLUSH`，单副本' },
+  'sync-alone/single': {
+    en: 'Send one at a time with `SYNC_FLUSH`, one replica',
+    zh: '逐条同步发送，`SYNC_FLUSH`，单副本',
+  },
   'lite/grpc': { en: 'Send and consume 2,000 lite topics with gRPC', zh: 'gRPC 发送并消费 2,000 个轻量主题' },
   'sql/consume': { en: 'Consume a backlog with an SQL filter', zh: '使用 SQL 过滤消费积压消息' },
   'distant/send': { en: 'Send with 2 ms between replicas', zh: '发送，副本间往返 2 毫秒' },

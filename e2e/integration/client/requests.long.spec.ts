@@ -1,5 +1,5 @@
 import { capabilities, capability } from '@batonmq/broker';
-import { Consumer, Producer } from '@batonmq/client';
+import { Consumer, Producer, type Delivery } from '@batonmq/client';
 import { brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { RequestCode } from '@batonmq/remoting';
@@ -40,7 +40,7 @@ async function startRequests(think = async (): Promise<void> => {}) {
     const answered = request(brokerName).then(() => cluster.world.now());
     return (await settle(cluster, answered)) - startMs;
   }
-  return { groups, cluster, heartbeats, request, timeRequest };
+  return { groups, cluster, heartbeats, replier, request, timeRequest };
 }
 
 it('registers once with each master, also for concurrent requests', async () => {
@@ -55,6 +55,19 @@ it('delays no request to one master while another one does not respond', async (
   await timeRequest('broker-a');
   cluster.world.partition(['requester', 'expert'], [groups.master('broker-b').name]);
   for (let count = 0; count < 6; count++) expect(await timeRequest('broker-a')).toBeLessThan(500);
+});
+
+it('keeps replying through the master of a request, although that rejects the replies to others who have left', async () => {
+  const { groups, cluster, replier, timeRequest } = await startRequests();
+  await timeRequest('broker-a');
+  cluster.world.partition(['requester', 'expert'], [groups.master('broker-b').name]);
+  const fields = { CLUSTER: 'DefaultCluster', CORRELATION_ID: '1', REPLY_TO_CLIENT: 'gone', TTL: '10000' };
+  const abandoned = { brokerName: 'broker-a', properties: new Map(Object.entries(fields)) };
+  for (let count = 0; count < 100; count++) {
+    replier.reply(abandoned as unknown as Delivery, 'yes').catch(() => {});
+    await cluster.world.run(100);
+    expect(await timeRequest('broker-a')).toBeLessThan(500);
+  }
 });
 
 it('waits for no heartbeat to a master that has never responded', async () => {

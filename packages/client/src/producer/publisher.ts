@@ -31,7 +31,7 @@ export interface OutgoingMessage {
   readonly properties: string;
   /** Whether its sender waits for a reply. */
   readonly isRequest?: boolean;
-  /** The replica group that gets the first attempt, if it has the topic and its master is not avoided. */
+  /** The replica group that gets the first attempt, if it has the topic and its master responds. */
   readonly preferredBroker?: string;
 }
 
@@ -152,7 +152,9 @@ export class Publisher {
       const position = this.nextPosition(message);
       const preferred = brokerToTry === undefined ? undefined : nextQueue(route, position, { brokerName: brokerToTry });
       brokerToTry = undefined;
-      return preferred && !isAvoided(preferred.address) ? preferred : nextQueue(route, position, message, isAvoided);
+      // Rejections do not count against it: they are quick, and a master rejects each reply whose requester has left.
+      if (preferred !== undefined && !this.sender.isSilent(preferred.address)) return preferred;
+      return nextQueue(route, position, message, isAvoided);
     };
   }
 

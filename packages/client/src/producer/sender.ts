@@ -40,7 +40,11 @@ export class Sender {
 
   /** Whether a master does not respond or keeps rejecting the topic's sends, so that another one is better. */
   avoids(topic: string, address: string): boolean {
-    return this.silent.isAvoided(address) || this.rejecting.pauseMs(topic, address) > 0;
+    return this.isSilent(address) || this.rejecting.pauseMs(topic, address) > 0;
+  }
+
+  isSilent(address: string): boolean {
+    return this.silent.isAvoided(address);
   }
 
   /**

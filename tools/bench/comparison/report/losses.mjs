@@ -32,7 +32,7 @@ export function lossSection(results) {
     'These are the rows in which another system has a higher rate, or a lower p99 at a fixed rate, beyond the noise. CPU time and cores are those of\n' +
       'all brokers and proxies. [What limits BatonMQ](#what-limits-batonmq) gives the known reasons, and\n' +
       '[the large store](#a-large-store-that-is-not-cached) has its own table. With small messages, our client library also\n' +
-      "[loses to Java's](client-speed.md), in sending without batches and in consuming a backlog.",
+      "[loses to Java's](../evaluation/client-speed.md), in sending without batches and in consuming a backlog.",
     table(
       ['workload', 'loses to', "BatonMQ's result", 'its CPU time per message', 'busy cores: its / theirs'],
       lines,

@@ -1,6 +1,7 @@
 // Says which code and which machine the results come from.
 import { rowsOf, systemsOf } from './results.mjs';
 
+/** @typedef {{ environment: Record<string, string | number>, sides: object[], rows: object }} Results */
 /** @typedef {{ id: string, commit?: string, versions?: Record<string, string> }} Row */
 
 /** @param {Row[]} rows */
@@ -8,7 +9,7 @@ const idsOf = (rows) => rows.map(({ id }) => `\`${id}\``).join(', ');
 
 /**
  * A line for each run that the rows come from. Only the largest run does not name its rows.
- * @param {object} results see results.mjs
+ * @param {Results} results
  * @param {Row[]} rows
  * @returns {string[]}
  */
@@ -27,7 +28,7 @@ function runsOf(results, rows) {
 }
 
 /**
- * @param {{ environment: Record<string, string | number>, rows: object }} results see results.mjs
+ * @param {Results} results
  * @returns {string[]} paragraphs
  */
 export function settingOf(results) {

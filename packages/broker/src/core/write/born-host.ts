@@ -7,8 +7,7 @@ import type { Peer, RemotingCommand } from '@batonmq/remoting';
 const MAX_LENGTH = 300;
 
 /** Parses a client address. An invalid address becomes `0.0.0.0:0`. */
-const bornHost = (address: string): MessageInput['bornHost'] =>
-  parseAddress(address) ?? { host: '0.0.0.0', port: 0 };
+const bornHost = (address: string): MessageInput['bornHost'] => parseAddress(address) ?? { host: '0.0.0.0', port: 0 };
 
 /** The last result for each connection, whose sends nearly always have the same address. */
 const lastOf = new WeakMap<Peer, { readonly address: string; readonly parsed: MessageInput['bornHost'] }>();

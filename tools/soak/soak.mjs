@@ -81,8 +81,6 @@ const cluster = new LocalCluster({
   brokerProperties: {
     ...RETENTION_PROPERTIES,
     ...METRICS_PROPERTIES,
-    flushDiskType: 'ASYNC_FLUSH',
-    keepAddress: 'true',
     transactionCheckInterval: '10000',
     recallMessageEnable: 'true',
   },

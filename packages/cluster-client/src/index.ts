@@ -26,6 +26,7 @@ export {
   type TopicRoute,
   type WritableQueue,
 } from './topic-route';
+export { FailingMasters } from './failing-masters';
 export { LiteSubscriptions, type InvokeBroker } from './lite-subscriptions';
 export { LiteTopicSelector } from './lite-topic-selector';
 export { NameServerChoice } from './name-server-choice';

@@ -15,6 +15,9 @@ export interface WrittenStatus {
 
 export const OK: WrittenStatus = { code: Code.OK, message: 'OK' };
 
+/** Whether the request has failed through no fault of its own. Clients retry these. */
+export const isServerFault = ({ code }: WrittenStatus): boolean => code >= Code.INTERNAL_ERROR;
+
 /** Maps broker response codes to statuses. Clients retry 5xxxx, so permanent errors must map to 4xxxx. */
 const BY_RESPONSE: Readonly<Record<number, StatusName>> = {
   [ResponseCode.SYSTEM_BUSY]: 'TOO_MANY_REQUESTS',

@@ -1,4 +1,4 @@
-import type { CallResult, TopicRoute } from '@batonmq/cluster-client';
+import { FailingMasters, type CallResult, type TopicRoute } from '@batonmq/cluster-client';
 import { codeOf, textOf } from '@batonmq/host';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import { ClientError, responseCodeOf } from '../errors';
@@ -6,7 +6,6 @@ import { REQUEST_TIMEOUT_MS, type Session } from '../session/session';
 import type { ProducerOptions, SendOptions } from './options';
 import type { Target } from './queue-selector';
 import { RejectingMasters } from './rejecting-masters';
-import { SilentMasters } from './silent-masters';
 
 /** Responses that a producer retries, besides those of a broker that is not master (broker.md 2.6). */
 const RETRYABLE = new Set<number>([
@@ -28,14 +27,15 @@ const isUnknownQueue = ({ code, remark = '' }: RemotingCommand): boolean =>
 /** Retries a producer's request until it is acknowledged or times out. */
 export class Sender {
   private readonly rejecting: RejectingMasters;
-  private readonly silent: SilentMasters;
+  /** The masters, by address, whose last attempt has ended without a response. */
+  private readonly silent: FailingMasters;
 
   constructor(
     private readonly session: Session,
     private readonly options: Pick<ProducerOptions, 'sendTimeoutMs' | 'attemptTimeoutMs'>,
   ) {
     this.rejecting = new RejectingMasters(session.host.clock);
-    this.silent = new SilentMasters(session.host.clock);
+    this.silent = new FailingMasters(session.host.clock);
   }
 
   /** Whether a master does not respond or keeps rejecting the topic's sends, so that another one is better. */
@@ -85,12 +85,12 @@ export class Sender {
         },
         onRejection: ({ address }) => {
           wasRejected = true;
-          silent.noteResponse(address);
+          silent.noteRecovery(address);
           rejecting.noteRejection(topic, address);
         },
-        onNoResponse: ({ address }) => silent.noteSilence(address),
+        onNoResponse: ({ address }) => silent.noteFailure(address),
       });
-      silent.noteResponse(result.target.address);
+      silent.noteRecovery(result.target.address);
       const { code, remark = '' } = result.response;
       if (code !== ResponseCode.SUCCESS) {
         throw new ClientError('REQUEST_FAILED', `code ${code}: ${remark}`, { responseCode: code });

@@ -19,7 +19,7 @@ interface Rotation {
 }
 
 /**
- * Selects the queues of a topic round-robin, preferring brokers that have a master.
+ * Selects the queues of a topic round-robin, preferring the replica groups that can take a send.
  *
  * Unlike in RocketMQ, a busy topic gives each queue a run of consecutive messages. A pop writes a checkpoint for every
  * queue that it reads, and acks are combined per checkpoint, so 16 messages from one queue cost far less than two from
@@ -33,7 +33,7 @@ export class RoundRobinSelector {
 
   constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
 
-  next(route: TopicRoute, hasMaster: (brokerName: string) => boolean): WritableQueue | undefined {
+  next(route: TopicRoute, isPreferred: (brokerName: string) => boolean): WritableQueue | undefined {
     const queues = writableCount(route);
     const nowMs = this.clock.monotonicMs();
     const rotation = this.rotationOf(route, nowMs);
@@ -44,7 +44,7 @@ export class RoundRobinSelector {
       rotation.runLength = 0;
     }
     rotation.runLength += 1;
-    return writableQueueAt(route, rotation.position % queues, hasMaster);
+    return writableQueueAt(route, rotation.position % queues, isPreferred);
   }
 
   private rotationOf(route: TopicRoute, nowMs: number): Rotation {

@@ -1,4 +1,5 @@
 import {
+  FailingMasters,
   LiteTopicSelector,
   canWrite,
   orderedRoute,
@@ -18,7 +19,7 @@ import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import type { Routes } from '../cluster/routes';
-import { OK, StatusError, commonStatus, brokerError, statusOf, type WrittenStatus } from '../errors';
+import { OK, StatusError, commonStatus, brokerError, isServerFault, statusOf, type WrittenStatus } from '../errors';
 import { topicName } from '../names';
 import { MessageType, type SendMessageRequest } from '../proto/messaging.gen';
 import type { ProxySettings } from '../settings';
@@ -57,14 +58,20 @@ interface SendDeps {
   readonly transactions: Pick<TransactionProducers, 'add'>;
 }
 
+/** Has the topic, so that a client with too short a deadline cannot divert the sends to other topics. */
+const keyOf = (topic: string, brokerName: string): string => `${topic}@${brokerName}`;
+
 /** Handles SendMessage, selecting a queue for each message. */
 export class SendMessage {
   private readonly selector: RoundRobinSelector;
   private readonly liteTopics: LiteTopicSelector;
+  /** A client's retry is a new call, and would otherwise go back to a failing group by chance. */
+  private readonly failing: FailingMasters;
 
   constructor(private readonly deps: SendDeps) {
     this.selector = new RoundRobinSelector(deps.host.clock);
     this.liteTopics = new LiteTopicSelector(deps.host.clock);
+    this.failing = new FailingMasters(deps.host.clock);
   }
 
   readonly respond = async ({ messages }: SendMessageRequest, call: Call): Promise<object> => {
@@ -114,19 +121,31 @@ export class SendMessage {
   }
 
   private queueFor({ topic, type, group }: OutgoingMessage, route: TopicRoute): WritableQueue | undefined {
-    if (group === undefined) return this.selector.next(route, (name) => this.deps.brokers.hasMaster(name));
+    if (group === undefined) {
+      const { brokers } = this.deps;
+      return this.selector.next(
+        route,
+        (name) => brokers.hasMaster(name) && !this.failing.isAvoided(keyOf(topic, name)),
+      );
+    }
     return type === MessageType.LITE
       ? this.liteTopics.queueOf(topic, route, group)
       : queueOfHash(orderedRoute(route), group);
   }
 
   private async sendOne(message: OutgoingMessage, route: TopicRoute, context: CallContext): Promise<Entry> {
+    const { brokerName, queueId } = this.queueFor(message, route) as WritableQueue;
+    const master = keyOf(message.topic, brokerName);
+    this.failing.noteAttempt(master);
+    let entry: Entry;
     try {
-      const { brokerName, queueId } = this.queueFor(message, route) as WritableQueue;
-      return entryOf(message, await this.invoke(message, brokerName, queueId, context), brokerName);
+      entry = entryOf(message, await this.invoke(message, brokerName, queueId, context), brokerName);
     } catch (error) {
-      return { status: statusOf(error) };
+      entry = { status: statusOf(error) };
     }
+    if (isServerFault(entry.status)) this.failing.noteFailure(master);
+    else this.failing.noteRecovery(master);
+    return entry;
   }
 
   private invoke(

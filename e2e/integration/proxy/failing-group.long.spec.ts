@@ -1,0 +1,85 @@
+import { Admin } from '@batonmq/admin';
+import { sleep } from '@batonmq/host/internals';
+import { RequestCode, ResponseCode } from '@batonmq/remoting';
+import { SimulatedCluster } from '@batonmq/testing';
+import { OK, TOPIC, createProxy } from '../support/proxied-run';
+import { settle } from '../support/traffic';
+
+/** As many as the official clients make. */
+const MAX_ATTEMPTS = 3;
+
+/** A proxy in front of two replica groups, of which broker-b can fail without being replaced. */
+async function start() {
+  const cluster = new SimulatedCluster({ seed: 1, brokers: 1, classic: 'ASYNC_MASTER' });
+  const [second] = cluster.addReplicaGroup('broker-b', 1);
+  await cluster.start();
+  await cluster.world.run(1000);
+  const host = cluster.client('shop');
+  const admin = new Admin({ host, nameServers: cluster.namesrvAddress });
+  const topic = { topicName: TOPIC.name, readQueueNums: 4, writeQueueNums: 4, perm: 6 };
+  for (const { address } of [cluster.master!, second!]) await settle(cluster, admin.topics.save(address, topic));
+
+  let isFull = false;
+  second!.service!.core.requests.intercept(({ code }) =>
+    isFull && code === RequestCode.SEND_MESSAGE_V2
+      ? Promise.resolve({ code: ResponseCode.SERVICE_NOT_AVAILABLE, remark: 'the disk is full' })
+      : undefined,
+  );
+  const faults = {
+    'does not respond': () => cluster.world.partition(['proxy'], [second!.name]),
+    'rejects all sends': () => {
+      isFull = true;
+    },
+  };
+  function recover() {
+    cluster.world.heal();
+    isFull = false;
+  }
+
+  const client = createProxy(cluster).client('shop');
+  /** @returns the number of attempts, or Infinity if all have failed */
+  async function send(): Promise<number> {
+    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+      if ((await client.send('a book')).status?.code === OK) return attempt;
+    }
+    return Infinity;
+  }
+  /** Sends about ten messages a second, without waiting for the earlier ones. */
+  function sendFor(seconds: number): Promise<number[]> {
+    const sends = Array.from({ length: 10 * seconds }, async (_, index) => {
+      await sleep(host.timers, 100 * (index + host.random.next()));
+      return send();
+    });
+    return settle(cluster, Promise.all(sends));
+  }
+  async function storedAtB(): Promise<number> {
+    const { queues } = await settle(cluster, admin.topics.statusAt(second!.address, TOPIC.name));
+    return queues.reduce((sum, { maxOffset }) => sum + maxOffset, 0);
+  }
+  await sendFor(1);
+  return { faults, recover, sendFor, storedAtB };
+}
+
+describe.each(['does not respond', 'rejects all sends'] as const)('a replica group that %s', (fault) => {
+  it('gets no retries, and then only one send at a time', async () => {
+    const { faults, sendFor } = await start();
+    faults[fault]();
+    expect(Math.max(...(await sendFor(4)))).toBe(2);
+
+    const retried = (await sendFor(20)).filter((attempts) => attempts > 1);
+    expect(new Set(retried)).toEqual(new Set([2]));
+    expect(retried.length).toBeLessThanOrEqual(3);
+  });
+
+  it('gets its share again when it has recovered', async () => {
+    const { faults, recover, sendFor, storedAtB } = await start();
+    faults[fault]();
+    await sendFor(4);
+    recover();
+    await sendFor(25);
+
+    const before = await storedAtB();
+    await sendFor(4);
+    expect((await storedAtB()) - before).toBeGreaterThanOrEqual(16);
+  });
+});

@@ -187,6 +187,14 @@ export class Environment {
     }
   }
 
+  /** No change waits for a learner, so one that still copies an old log knows neither the new users nor the topics. */
+  untilLearnersHaveCopied(): Promise<void> {
+    const { master, learners } = this.cluster;
+    const endOf = (node: SimulatedNode<Broker> | undefined): number => node?.service?.store.log.maxOffset() ?? 0;
+    const end = endOf(master);
+    return this.until('the learners have copied the log', () => learners.every((node) => endOf(node) >= end));
+  }
+
   /** Waits until `isHealthy`, and until `haveFaultsEnded`, which is called at each poll. */
   untilHealthy(what: string, haveFaultsEnded = (): boolean => true): Promise<void> {
     const { disruptions, brokerConfig } = this;

@@ -140,6 +140,7 @@ class Scenario {
       await environment.untilHealthy('the group is complete');
       environment.watchMasters();
       await this.forEach((context, workload) => workload.setUp(context));
+      await environment.untilLearnersHaveCopied();
       // Slaves and name servers learn of the last change shortly after it is confirmed.
       await environment.sleep(500);
       await environment.allowLosses();

@@ -150,6 +150,16 @@ describe('known-losses: busy-is-not-dead: the controller stalls for longer than 
     host.pass(9000);
     expect([lost, liveness.isAlive(key)]).toEqual([[], true]);
   });
+  test('the stall is noticed although it began just before an expiry, and a heartbeat is read first', () => {
+    const { host, lost, liveness } = setUp();
+    host.pass(9900);
+    host.stall(30_000);
+    liveness.heartbeat(heartbeat, peer);
+    liveness.peerClosed(peer);
+    liveness.heartbeat(heartbeat, { ...peer, id: 2 } as unknown as Peer);
+    host.pass(9000);
+    expect([lost, liveness.isAlive(key)]).toEqual([[], true]);
+  });
   test('a broker whose connection has closed meanwhile is lost after the grace period, before its heartbeat expires', () => {
     const { host, lost, liveness } = setUp();
     host.stall(7000);

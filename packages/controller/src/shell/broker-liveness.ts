@@ -82,7 +82,8 @@ export class BrokerLiveness {
   private count(heartbeat: Heartbeat, peer: Peer): void {
     const appeared = this.table.heartbeat(heartbeat, peer.id, this.now());
     this.departures.heard(heartbeat);
-    if (this.frozenMs === undefined && this.table.nextDeadlineMs < this.checkDueMs) this.armCheck();
+    // An overdue check is the only evidence of a stall, so it must not be replaced.
+    if (this.table.nextDeadlineMs < this.checkDueMs && this.stallStartMs() === undefined) this.armCheck();
     if (appeared) this.listener.appeared(heartbeat);
     for (const check of this.waiters.get(heartbeat.brokerName) ?? []) check();
   }

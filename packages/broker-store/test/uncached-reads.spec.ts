@@ -2,7 +2,7 @@ import { pair, javaHash } from '@batonmq/message';
 import { PageCache, World } from '@batonmq/simulator';
 import { MessageStore, type StoreOptions } from '../src/index';
 import { NotCached, ProgressGuard } from '../src/internals';
-import { message, testOptions } from './store-fixture';
+import { accepted, message, testOptions } from './store-fixture';
 
 const COUNT = 40;
 /** Too large for two records to share a read. */
@@ -194,4 +194,16 @@ describe('a guarded lookup that starts over after each load', () => {
     expect(mostWaits).toBeGreaterThanOrEqual(200);
     expect(mostWaits).toBeLessThanOrEqual(210);
   });
+});
+
+it('appends to a synced log without reading back the zeros ahead of it', async () => {
+  const { store, cache, logWaits, run } = await coldStore({ flushDiskType: 'SYNC_FLUSH' });
+  const put = () => run(store.whenDurable(accepted(store.put(message('Orders', 0, Buffer.alloc(700)))).endOffset));
+  await put();
+  cache.evictAll();
+  const before = logWaits();
+  // These go on into the next file.
+  for (let count = 0; count < 400; count++) await put();
+  // Only the page in which the log ended has to be read.
+  expect(logWaits() - before).toBe(1);
 });

@@ -27,7 +27,7 @@ it('writes small synced records into blocks that an earlier sync has allocated',
     end = await put(16 * KIB);
     expect(end).toBeLessThan(allocated);
   }
-  expect(logWrites()).toHaveLength(41 + 3);
+  expect(logWrites().filter(({ from, to }) => to - from > 32 * KIB)).toHaveLength(3);
   expect(writtenEnd() - end).toBeLessThan(300 * KIB);
   await fixture.store.stop();
 });

@@ -6,6 +6,7 @@ import type { BackgroundReads } from '../loading/background-reads';
 import type { FileRange } from '../loading/not-loaded';
 import { OpenFiles } from '../open-files';
 import { type Segment, TailCache } from './tail-cache';
+import { ZeroFill } from './zero-fill';
 
 /** Limits the cache memory that is set aside for replicated records that have not fully arrived. */
 const MAX_RESERVED_BYTES = 8 << 20;
@@ -35,6 +36,7 @@ export interface BorrowedBytes {
  */
 export class CommitLog {
   readonly series: FileSeries;
+  readonly zeroFill: ZeroFill = new ZeroFill(this);
   /** Whether the latest failure discarded appends. */
   hasDiscarded = false;
   /** Data within this distance of the end is expected to be in the page cache. */
@@ -256,6 +258,7 @@ export class CommitLog {
         const segment = this.cache.find(this.written);
         if (segment === undefined) throw new StoreError('STORE_CORRUPT', `no bytes to write at ${this.written}`);
         const from = this.written - segment.start;
+        this.zeroFill.cacheLastPage(segment.end);
         file.writeSync(segment.buffer, from, segment.used - from, this.written - start);
         this.written = segment.end;
       }

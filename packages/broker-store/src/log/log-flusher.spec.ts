@@ -4,8 +4,8 @@ it.each(['ASYNC_FLUSH', 'SYNC_FLUSH'])(
   'serves all waiting callers with one further sync while writes continue: %s',
   async (flushDiskType) => {
     const syncs: (() => void)[] = [];
-    const series = { fileSize: 1 << 20, write: jest.fn() };
-    const log = { series, writtenEnd: 0, sync: () => new Promise<void>((resolve) => syncs.push(resolve)) };
+    const zeroFill = { extend: jest.fn() };
+    const log = { zeroFill, writtenEnd: 0, sync: () => new Promise<void>((resolve) => syncs.push(resolve)) };
     const host = { clock: { monotonicMs: () => 0 } };
     const flusher = new LogFlusher(host as never, log as never, { flushDiskType } as never, () => 0, jest.fn());
     const write = (): void => {

@@ -1,6 +1,5 @@
 import type { Cancel, Host } from '@batonmq/host';
 import type { CommitLog } from './commit-log';
-import { ZeroFill } from './zero-fill';
 
 const PAGE_BYTES = 4096;
 /** flushCommitLogLeastPages: fewer dirty pages wait for the thorough flush interval. */
@@ -31,8 +30,6 @@ export class LogFlusher {
   private lastThoroughMs = 0;
   private syncingSinceMs: number | undefined;
   private cancel: Cancel = () => {};
-  /** Only where puts wait for each sync. */
-  private readonly zeroFill: ZeroFill | undefined;
 
   /**
    * @param lastTimestamp storeTimestamp of the last message written
@@ -44,9 +41,7 @@ export class LogFlusher {
     private readonly options: LogFlusherOptions,
     private readonly lastTimestamp: () => number,
     private readonly onFlushed: () => void,
-  ) {
-    this.zeroFill = options.flushDiskType === 'SYNC_FLUSH' ? new ZeroFill(log) : undefined;
-  }
+  ) {}
 
   /** Duration of the sync in flight; 0 if there is none. */
   get syncingMs(): number {
@@ -93,7 +88,8 @@ export class LogFlusher {
     const timestamp = this.lastTimestamp();
     this.syncingSinceMs = this.host.clock.monotonicMs();
     try {
-      this.zeroFill?.extend(target - this.flushed);
+      // The zeros pay off only where puts wait for each sync.
+      if (this.options.flushDiskType === 'SYNC_FLUSH') this.log.zeroFill.extend(target - this.flushed);
       await this.log.sync();
       // A truncation during the sync may have lowered the end.
       this.flushed = Math.max(this.flushed, Math.min(target, this.log.writtenEnd));

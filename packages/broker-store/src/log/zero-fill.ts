@@ -1,5 +1,6 @@
 import { codeOf } from '@batonmq/host';
-import type { CommitLog } from './commit-log';
+import type { FileSeries } from '../file-series';
+import { PAGE_BYTES } from '../loading/not-loaded';
 
 /** Keep the zeros ahead of the log below `SLACK_BYTES` of tail-backup.ts, or each recovery reads the whole file. */
 const STEP_BYTES = 256 << 10;
@@ -16,7 +17,7 @@ export class ZeroFill {
   private filledEnd = 0;
   private removals = 0;
 
-  constructor(private readonly log: Pick<CommitLog, 'series' | 'writtenEnd'>) {}
+  constructor(private readonly log: { readonly series: FileSeries; readonly writtenEnd: number }) {}
 
   /** Call before a sync of `unsyncedBytes`, which then includes the zeros. @throws HostError */
   extend(unsyncedBytes: number): void {
@@ -37,5 +38,17 @@ export class ZeroFill {
       // The remaining space may still be enough for the records.
       if (codeOf(error) !== 'DISK_FULL') throw error;
     }
+  }
+
+  /**
+   * Call before a write that ends at `end`. The kernel may have evicted the zeros, and would then read a page back
+   * before it changes a part of it, while the event loop waits. It does not read a page that is written whole.
+   * @throws HostError
+   */
+  cacheLastPage(end: number): void {
+    const { series, writtenEnd } = this.log;
+    const page = end - ((end % series.fileSize) % PAGE_BYTES);
+    if (this.zeros === undefined || page === end || page < writtenEnd || page >= this.filledEnd) return;
+    series.write(this.zeros, 0, Math.min(PAGE_BYTES, series.startOf(page) + series.fileSize - page), page);
   }
 }

@@ -139,6 +139,18 @@ describe('simulated network', () => {
     expect(closes.far).toEqual([]);
   });
 
+  it('delivers a reset at once, although the data before it still waits for a retransmission', async () => {
+    const { world, near, heard, closes } = await ends(4, { maxBackoffMs: 120_000 });
+    world.partition(['c'], ['s']);
+    near.write(Buffer.from('x'));
+    await world.run(30_000);
+    world.heal();
+    await world.run(1000);
+    near.destroy(undefined, 'reset');
+    await world.run(1000);
+    expect([heard.far, closes.far]).toEqual(['', [expect.stringContaining('reset')]]);
+  });
+
   it('keeps a connection open through intermittent partitions', async () => {
     for (let seed = 0; seed < 20; seed++) {
       const { world, near, far, heard, closes } = await ends(seed, {

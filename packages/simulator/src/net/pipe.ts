@@ -74,9 +74,10 @@ export class Pipe implements Stalled {
     this.segments.length = this.head + this.wire.prng.int(waiting + 1);
   }
 
-  /** Drops the segments that wait for a retransmission, which a sender that has reset no longer makes. */
+  /** Drops the segments that wait for a retransmission, which a sender that has reset no longer makes or awaits. */
   dropStalled(): void {
     if (this.ackTimer !== undefined || this.wire.loop.now() < this.notBeforeMs) this.segments.length = this.head;
+    this.notBeforeMs = 0;
   }
 
   /** Acknowledges bytes read by the receiving process. */

@@ -58,6 +58,7 @@ export const KEYWORDS = {
   'zh/operations/manual.html#调整队列数': '增加',
   'zh/operations/manual.html#从-java-迁移': 'RocketMQ',
   'zh/operations/access-control.html#开启权限控制': 'ACL 认证 鉴权 用户 密码',
+  'zh/deployment/configuration.html#日志': '日志在哪 位置 目录 路径',
   'zh/deployment/controller-mode.html#主备自动切换': '部署 搭建 集群 高可用',
   'zh/deployment/controller-mode.html#准备机器': '端口 防火墙',
   'zh/applications/send-and-consume.html#普通消息': '发送 订阅 示例 过滤 tag',

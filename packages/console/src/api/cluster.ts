@@ -1,7 +1,7 @@
-import { isDenied, isUnsupported, type Finding } from '@batonmq/admin';
+import { isUnsupported, type Finding } from '@batonmq/admin';
 import { incidentsOf } from '@batonmq/admin/internals';
-import { textOf } from '@batonmq/host';
 import * as v from 'valibot';
+import { failureOf } from '../errors';
 import { refusal } from '../refusals';
 import { clusterEndpoint, count, endpoint, noInput, text } from './endpoint';
 import { concerns, subjectInput } from './finding-subject';
@@ -72,7 +72,8 @@ export const clusterActions = {
       const isLiveMember = group.inSync.some((one) => one.brokerId === brokerId && one.alive);
       if (!isLiveMember || brokerId === group.masterBrokerId) throw refusal('not-eligible', { name, id: brokerId });
       await admin.electMaster(cluster, name, brokerId).catch((error: unknown) => {
-        throw isDenied(error) ? error : refusal('switch-failed', { name, problem: textOf(error) }, error);
+        const { code, message } = failureOf(error);
+        throw code === 'CLUSTER_ERROR' ? refusal('switch-failed', { name, problem: message }, error) : error;
       });
     },
   ),

@@ -10,7 +10,7 @@ import { Controller, raftConsensus } from '../src';
 export async function example(port: number, directory: string): Promise<string | undefined> {
   const host = { ...nodeHost(), log: silentLog };
   const peers = { controllerDLegerPeers: `n0-127.0.0.1:${port}`, controllerDLegerSelfId: 'n0' };
-  const keys = { ...peers, controllerStorePath: directory };
+  const keys = { ...peers, bindAddress: '127.0.0.1', controllerStorePath: directory };
   const controller = new Controller(host, keys, raftConsensus(host, keys));
   await controller.start();
   const client = new RemotingClient(host);

@@ -65,17 +65,15 @@ export class Cluster {
   }
 
   /** Creates a topic, and a consumer group of the same name. */
-  createTopic(topic, queues, attributes = []) {
-    return this.processes.until(`the topic ${topic} has a route`, async () => {
+  async createTopic(topic, queues, attributes = []) {
+    const allAttributes = ['+message.type=NORMAL', ...attributes].join();
+    await this.processes.until(`the topic ${topic} is created`, async () => {
       await this.queries.createGroup(this.master.address, topic);
-      await this.queries.createTopic(
-        this.master.address,
-        topic,
-        queues,
-        ['+message.type=NORMAL', ...attributes].join(),
-      );
-      return this.queries.hasRoute(this.nameServer, topic);
+      await this.queries.createTopic(this.master.address, topic, queues, allAttributes);
+      return true;
     });
+    // A wait of its own, because RocketMQ refuses a second request with `queue.type`.
+    await this.processes.until(`the topic ${topic} has a route`, () => this.queries.hasRoute(this.nameServer, topic));
   }
 
   dispatched() {

@@ -9,7 +9,7 @@ import { settle } from '../support/traffic';
 const MAX_ATTEMPTS = 3;
 
 /** A proxy in front of two replica groups, of which broker-b can fail without being replaced. */
-async function start() {
+async function start({ isAddedLater = false } = {}) {
   const cluster = new SimulatedCluster({ seed: 1, brokers: 1, classic: 'ASYNC_MASTER' });
   const [second] = cluster.addReplicaGroup('broker-b', 1);
   await cluster.start();
@@ -36,6 +36,10 @@ async function start() {
     isFull = false;
   }
 
+  if (isAddedLater) {
+    await settle(cluster, second!.stop());
+    await cluster.world.run(10_000);
+  }
   const client = createProxy(cluster).client('shop');
   /** @returns the number of attempts, or Infinity if all have failed */
   async function send(): Promise<number> {
@@ -52,12 +56,16 @@ async function start() {
     });
     return settle(cluster, Promise.all(sends));
   }
-  async function storedAtB(): Promise<number> {
-    const { queues } = await settle(cluster, admin.topics.statusAt(second!.address, TOPIC.name));
-    return queues.reduce((sum, { maxOffset }) => sum + maxOffset, 0);
+  /** Sends for four seconds. @returns how many messages each queue of that broker has got */
+  async function shareOf({ address }: { readonly address: string }): Promise<number[]> {
+    const ends = async () => (await settle(cluster, admin.topics.statusAt(address, TOPIC.name))).queues;
+    const before = await ends();
+    await sendFor(4);
+    return (await ends()).map(({ maxOffset }, index) => maxOffset - before[index]!.maxOffset);
   }
+  const shareOfB = async () => (await shareOf(second!)).reduce((sum, count) => sum + count);
   await sendFor(1);
-  return { faults, recover, sendFor, storedAtB };
+  return { a: cluster.master!, b: second!, faults, recover, sendFor, shareOf, shareOfB };
 }
 
 describe.each(['does not respond', 'rejects all sends'] as const)('a replica group that %s', (fault) => {
@@ -72,14 +80,39 @@ describe.each(['does not respond', 'rejects all sends'] as const)('a replica gro
   });
 
   it('gets its share again when it has recovered', async () => {
-    const { faults, recover, sendFor, storedAtB } = await start();
+    const { faults, recover, sendFor, shareOfB } = await start();
     faults[fault]();
     await sendFor(4);
     recover();
     await sendFor(25);
+    expect(await shareOfB()).toBeGreaterThanOrEqual(16);
+  });
 
-    const before = await storedAtB();
+  it('leaves its share to all queues of another group', async () => {
+    const { a, faults, sendFor, shareOf } = await start();
+    faults[fault]();
     await sendFor(4);
-    expect((await storedAtB()) - before).toBeGreaterThanOrEqual(16);
+    const counts = await shareOf(a);
+    expect(Math.max(...counts)).toBeLessThan(2 * Math.min(...counts));
+  });
+});
+
+// With only producers, no other call of the proxy asks the name servers for the masters.
+describe('a replica group that the name servers did not list', () => {
+  it('gets its share again after a restart', async () => {
+    const { b, sendFor, shareOfB } = await start();
+    b.kill();
+    await sendFor(15);
+    b.start();
+    await sendFor(30);
+    expect(await shareOfB()).toBeGreaterThanOrEqual(16);
+  });
+
+  it('gets its share when it starts after the proxy', async () => {
+    const { b, sendFor, shareOfB } = await start({ isAddedLater: true });
+    await sendFor(15);
+    b.start();
+    await sendFor(30);
+    expect(await shareOfB()).toBeGreaterThanOrEqual(16);
   });
 });

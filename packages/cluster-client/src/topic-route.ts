@@ -86,8 +86,7 @@ export const writableCount = ({ queues }: TopicRoute): number =>
 
 /**
  * An element of `writableQueues`, without that list: a proxy cannot keep megabytes for each topic that a user creates.
- * @param isPreferred if false for that queue's group, the first queue of the next preferred group is taken, if there is
- * one
+ * @param isPreferred if false for that queue's group, a queue of the next preferred group is taken, if there is one
  */
 export function writableQueueAt(
   route: TopicRoute,
@@ -100,7 +99,7 @@ export function writableQueueAt(
     if (queueId < writeQueueNums) {
       if (isPreferred(brokerName)) return { brokerName, queueId };
       const next = [...groups.slice(at), ...groups].find((one) => isPreferred(one.brokerName));
-      return next ? { brokerName: next.brokerName, queueId: 0 } : { brokerName, queueId };
+      return next ? { brokerName: next.brokerName, queueId: queueId % next.writeQueueNums } : { brokerName, queueId };
     }
     queueId -= writeQueueNums;
   }

@@ -17,6 +17,9 @@ const RELEASE_MS = 3000;
 /** Releasing an abandoned pop takes a request per message. Without room, the messages stay invisible for their time. */
 const RELEASE_BYTES = 32 * REQUEST_BYTES;
 
+/** The least time between two lookups for groups that calls go around. */
+const SKIPPED_LOOKUP_MS = 1000;
+
 const noMaster = (brokerName: string): StatusError =>
   new StatusError('HA_NOT_AVAILABLE', `no broker is master of ${brokerName}`);
 
@@ -27,6 +30,7 @@ export class Brokers extends MasterTable {
   private readonly caller: MasterCaller;
   private readonly signer: RequestSigner;
   private readonly masterlessSinceMs = new Map<string, number>();
+  private nextLookupMs = -Infinity;
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'checksums' | 'random' | 'limits'>,
@@ -48,6 +52,21 @@ export class Brokers extends MasterTable {
       for (const name of this.masterlessSinceMs.keys()) if (this.hasMaster(name)) this.masterlessSinceMs.delete(name);
       this.caller.abandonReplaced();
     });
+  }
+
+  /**
+   * Like `hasMaster`, for a caller that takes another group otherwise. No call then misses the master, so this looks
+   * for it in the background.
+   */
+  isReady(brokerName: string): boolean {
+    if (this.hasMaster(brokerName)) return true;
+    const nowMs = this.host.clock.monotonicMs();
+    if (nowMs >= this.nextLookupMs) {
+      this.nextLookupMs = nowMs + SKIPPED_LOOKUP_MS;
+      // Without name servers the last table stays in use.
+      this.refresh().catch(() => {});
+    }
+    return false;
   }
 
   /** For how long a group has had no master, counted from the first call that found it so. 0 if it has one. */

@@ -51,7 +51,7 @@ interface Entry {
 interface SendDeps {
   readonly host: Pick<Host, 'clock'>;
   readonly config: ProxySettings;
-  readonly brokers: Pick<Brokers, 'invoke' | 'hasMaster' | 'masterlessMs'>;
+  readonly brokers: Pick<Brokers, 'invoke' | 'isReady' | 'masterlessMs'>;
   readonly routes: Pick<Routes, 'cached' | 'of'>;
   readonly metadataCache: Pick<MetadataCache, 'cachedTypesOf' | 'knownTypesOf'>;
   readonly sessions: Pick<Sessions, 'addProducerTopic'>;
@@ -123,10 +123,7 @@ export class SendMessage {
   private queueFor({ topic, type, group }: OutgoingMessage, route: TopicRoute): WritableQueue | undefined {
     if (group === undefined) {
       const { brokers } = this.deps;
-      return this.selector.next(
-        route,
-        (name) => brokers.hasMaster(name) && !this.failing.isAvoided(keyOf(topic, name)),
-      );
+      return this.selector.next(route, (name) => brokers.isReady(name) && !this.failing.isAvoided(keyOf(topic, name)));
     }
     return type === MessageType.LITE
       ? this.liteTopics.queueOf(topic, route, group)

@@ -1,4 +1,5 @@
 import type { Files, Logger } from '@batonmq/host';
+import { firstIndex } from '@batonmq/host/internals';
 import { FileSeries } from '../file-series';
 import { BATCH_UNIT_BYTES, BatchUnit, writeBatchUnit } from '../format/batch-unit';
 import type { OpenFiles } from '../open-files';
@@ -136,15 +137,11 @@ export class BatchQueue {
 
   /** Binary search for the position of the first unit that satisfies `test`, which must be monotonic. */
   private search(test: (unit: BatchUnit) => boolean): number {
-    let low = this.first / BATCH_UNIT_BYTES;
-    let high = this.end / BATCH_UNIT_BYTES;
-    while (low < high) {
-      const middle = Math.floor((low + high) / 2);
-      const unit = this.at(middle * BATCH_UNIT_BYTES);
-      if (unit !== undefined && test(unit)) high = middle;
-      else low = middle + 1;
-    }
-    return low * BATCH_UNIT_BYTES;
+    const index = firstIndex((this.end - this.first) / BATCH_UNIT_BYTES, (at) => {
+      const unit = this.at(this.first + at * BATCH_UNIT_BYTES);
+      return unit !== undefined && test(unit);
+    });
+    return this.first + index * BATCH_UNIT_BYTES;
   }
 
   /** Visits units from an index on, until `visit` returns false or one is invalid. @returns the index of that one */

@@ -1,4 +1,5 @@
 import type { DiagnosticsReport, Host, LogSummary } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import { diagnosticsField, readDiagnostics } from '@batonmq/protocol';
 import {
   RequestCode,
@@ -62,7 +63,7 @@ export class SiblingRequests {
       .finally(() => {
         this.diagnosticsQuery = undefined;
       });
-    const timeout = new Promise<[]>((resolve) => void this.host.timers.after(DIAGNOSTICS_WAIT_MS, () => resolve([])));
+    const timeout = sleep(this.host.timers, DIAGNOSTICS_WAIT_MS).then(() => []);
     const others = await Promise.race([this.diagnosticsQuery, timeout]);
     const own = this.host.diagnostics.report();
     const all = [own, ...others.map((one) => readDiagnostics(one?.remark))];

@@ -40,7 +40,8 @@ async function start({ isAddedLater = false } = {}) {
     await settle(cluster, second!.stop());
     await cluster.world.run(10_000);
   }
-  const client = createProxy(cluster).client('shop');
+  const proxy = createProxy(cluster);
+  const client = proxy.client('shop');
   /** @returns the number of attempts, or Infinity if all have failed */
   async function send(): Promise<number> {
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
@@ -65,7 +66,7 @@ async function start({ isAddedLater = false } = {}) {
   }
   const shareOfB = async () => (await shareOf(second!)).reduce((sum, count) => sum + count);
   await sendFor(1);
-  return { a: cluster.master!, b: second!, faults, recover, sendFor, shareOf, shareOfB };
+  return { cluster, proxy, a: cluster.master!, b: second!, faults, recover, sendFor, shareOf, shareOfB };
 }
 
 describe.each(['does not respond', 'rejects all sends'] as const)('a replica group that %s', (fault) => {
@@ -114,5 +115,24 @@ describe('a replica group that the name servers did not list', () => {
     b.start();
     await sendFor(30);
     expect(await shareOfB()).toBeGreaterThanOrEqual(16);
+  });
+});
+
+describe('a restarted name server that lists no broker yet', () => {
+  type Run = Awaited<ReturnType<typeof start>>;
+  const lookups = {
+    'a group that is down': ({ b }: Run) => b.kill(),
+    'periodic refreshes': ({ proxy }: Run) => void proxy.host.timers.every(1000, () => refresh(proxy)),
+  };
+  const refresh = ({ messaging }: Run['proxy']) => void messaging.remoting.brokers.refresh().catch(() => {});
+
+  it.each(Object.entries(lookups))('fails no send while the proxy asks it because of %s', async (_, beginLookups) => {
+    const run = await start();
+    const { cluster, a, b, sendFor } = run;
+    beginLookups(run);
+    await sendFor(5);
+    cluster.partition(['namesrv-1'], [a.name, b.name]);
+    cluster.restart('namesrv-1');
+    expect(new Set(await sendFor(10))).toEqual(new Set([1]));
   });
 });

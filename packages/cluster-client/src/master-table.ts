@@ -1,13 +1,18 @@
 import type { Logger } from '@batonmq/host';
+import { LRUCache } from 'lru-cache';
 import type { MasterLookup } from './master-call';
 import type { NameServers } from './name-servers';
 import { MASTER_ID } from './topic-route';
+
+/** A group that was removed gets no more requests, so none fails. */
+const MAX_UNLISTED = 10_000;
 
 /** Caches the masters of all replica groups. Lookups reject with ClientError NO_NAME_SERVER or REQUEST_FAILED. */
 export class MasterTable implements MasterLookup {
   private masters: ReadonlyMap<string, string> = new Map();
   private replicas: ReadonlyMap<string, readonly string[]> = new Map();
   private byCluster: ReadonlyMap<string, readonly string[]> = new Map();
+  private readonly unlisted = new LRUCache<string, string>({ maxSize: MAX_UNLISTED, sizeCalculation: () => 1 });
   /** A group that a caller has missed since the last request. */
   private needed: string | undefined;
   private inFlight: Promise<void> | undefined;
@@ -26,6 +31,14 @@ export class MasterTable implements MasterLookup {
   /** Whether a master is cached for this group. */
   hasMaster(brokerName: string): boolean {
     return this.masters.has(brokerName);
+  }
+
+  /**
+   * The last master of a group that the name servers no longer list at all, until a request to it fails. A restarted
+   * name server lists no group until its brokers have registered again.
+   */
+  protected unlistedMaster(brokerName: string): string | undefined {
+    return this.unlisted.get(brokerName);
   }
 
   /** The last known `host:port` of each replica, by group; also of groups without a master. Sends no request. */
@@ -61,6 +74,7 @@ export class MasterTable implements MasterLookup {
   }
 
   reportFailure(address: string): void {
+    for (const [name, master] of [...this.unlisted]) if (master === address) this.unlisted.delete(name);
     this.nameServers.reportFailure(address);
   }
 
@@ -88,6 +102,8 @@ export class MasterTable implements MasterLookup {
       if (before !== undefined && master !== before) this.log.info({ brokerName, master, before }, 'master changed');
     }
     for (const addresses of replicas.values()) this.nameServers.resolveAhead(addresses);
+    for (const [name, master] of this.masters) this.unlisted.set(name, master);
+    for (const name of replicas.keys()) this.unlisted.delete(name);
     this.masters = masters;
     this.replicas = replicas;
     this.byCluster = new Map(Object.entries(clusterAddrTable));

@@ -55,8 +55,8 @@ export class Brokers extends MasterTable {
   }
 
   /**
-   * Like `hasMaster`, for a caller that takes another group otherwise. No call then misses the master, so this looks
-   * for it in the background.
+   * Whether a call has a master to go to, for a caller that takes another group otherwise. No call then misses the
+   * master, so this looks for it in the background.
    */
   isReady(brokerName: string): boolean {
     if (this.hasMaster(brokerName)) return true;
@@ -66,7 +66,7 @@ export class Brokers extends MasterTable {
       // Without name servers the last table stays in use.
       this.refresh().catch(() => {});
     }
-    return false;
+    return this.unlistedMaster(brokerName) !== undefined;
   }
 
   /** For how long a group has had no master, counted from the first call that found it so. 0 if it has one. */
@@ -93,7 +93,9 @@ export class Brokers extends MasterTable {
         client: this.clientFor(context),
         lookup: this,
         deadlineMs: context.deadlineMs,
-        target: () => targetAt(this.cachedMaster(brokerName)) ?? this.masterOf(brokerName).then(targetAt),
+        target: () =>
+          targetAt(this.cachedMaster(brokerName) ?? this.unlistedMaster(brokerName)) ??
+          this.masterOf(brokerName).then(targetAt),
         request: () => request,
         mayRetry: () => context.mayRetry?.() !== false,
         isAbandoned: () => context.isAbandoned?.() === true,

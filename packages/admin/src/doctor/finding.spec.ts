@@ -9,7 +9,7 @@ const placeholdersOf = (text: string) => [...new Set(text.match(/(?<=\{)\$?\w+/g
 
 /** The source text of a kind's entry in the console. */
 const chineseTextsOf = (() => {
-  const texts = ['findings', 'signals', 'durability'].map((name) =>
+  const texts = ['findings', 'controllers', 'replicas', 'signals', 'durability'].map((name) =>
     read(`packages/console/ui/i18n/chinese-${name}.ts`),
   );
   const [, ...entries] = texts.join('').split(/^ {2}'?([a-z-]+)'?: \[/m);

@@ -1,9 +1,13 @@
 import type { Finding } from '@batonmq/admin';
+import { chineseControllers } from './chinese-controllers';
 import { chineseDurability } from './chinese-durability';
+import { chineseReplicas } from './chinese-replicas';
 import { chineseSignals } from './chinese-signals';
 
 /** The findings of `mqadmin doctor` in Simplified Chinese, with the placeholders of the English texts. */
 export const chineseFindings: Record<Finding['kind'], readonly [what: string, why: string, remedy: string]> = {
+  ...chineseControllers,
+  ...chineseReplicas,
   ...chineseSignals,
   ...chineseDurability,
   'name-server-down': [
@@ -20,146 +24,6 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     'NameServer {nameServer} 不知道 {missing}，而另一个 NameServer 知道',
     '客户端从不同的 NameServer 得到不同的路由',
     '在 Broker 的 namesrvAddr 中列出全部 NameServer，并确认它能连接 {nameServer}',
-  ],
-  'mixed-consensus': [
-    '部分 Controller 使用 etcd，而 {controllers} 使用 Raft',
-    '它们不属于同一个组，Broker 可能无法切换',
-    '为所有 Controller 设置相同的 controllerConsensus：见 docs/deployment/etcd.md 中的 “Moving between Raft and etcd”',
-  ],
-  'etcd-unusable': [
-    'Controller {controller} 无法使用 etcd：{problem}',
-    'Broker 无法切换，也无法变更 SyncStateSet；现有主节点继续服务',
-    '用 etcdctl endpoint health 检查 etcd，并检查该 Controller 的 controllerEtcd 配置项',
-  ],
-  'etcd-unusable-for-standby': [
-    'Controller {controller} 无法使用 etcd：{problem}',
-    '它无法接替当前的 Controller',
-    '用 etcdctl endpoint health 检查 etcd，并检查该 Controller 的 controllerEtcd 配置项',
-  ],
-  'controller-down': [
-    'Controller {controller} 无响应：{problem}',
-    'Controller 组能容忍的故障变少',
-    '重新启动它；除非使用 etcd，否则须使用原来的 controllerStorePath；如果它已从 Raft 退役，运行 mqadmin removeControllerPeer',
-  ],
-  'controller-down-no-reserve': [
-    'Controller {controller} 无响应：{problem}',
-    '{total} 个中有 {living} 个在线，至少需要 {needed} 个：再有故障就无法选举',
-    '重新启动它；除非使用 etcd，否则须使用原来的 controllerStorePath；如果它已从 Raft 退役，运行 mqadmin removeControllerPeer',
-  ],
-  'controller-damaged': [
-    'Controller {controller} 不参与投票：{problem}',
-    'Controller 组能容忍的故障变少',
-    '启动其他 Controller，它会从中复制存储；如果它是新增的，运行 mqadmin addControllerPeer；如果多数存储已丢失，请保持 Broker 运行，并以空存储启动所有 Controller：见 docs/operations/manual.md 中的 “Lost controller quorum”',
-  ],
-  'controller-unsigned': [
-    'Broker 启用了访问控制，但以下 Controller 不对请求签名：{controllers}',
-    '除非白名单放行，否则 electMaster 等计划内切换会失败',
-    '为它们配置与 Broker 相同的 innerClientAuthenticationCredentials，然后逐个重启',
-  ],
-  'other-history': [
-    '{controllers} 的存储与 {others} 的存储属于不同的 Raft 组',
-    '两个组永远不会合并，并且可能选出不同的主节点',
-    '先查明 Broker 跟随的是哪个组，并备份存储；然后停止 {controllers}，移走其 controllerStorePath 后重新启动；如果要保留它们的状态，见 docs/operations/manual.md 中的 “Two controller groups”',
-  ],
-  'states-differ': [
-    '在索引 {index} 处，Controller {controllers} 的状态与 {reference} 的不同',
-    '如果其中之一成为 Leader，副本组可能失去主节点或 SyncStateSet',
-    '保持 {reference} 运行；逐个停止 {controllers}，移走其 controllerStorePath（使用 etcd 时除外），再用 {reference} 的版本启动',
-  ],
-  'apply-failed': [
-    'Controller {controller} 未能应用 {problem}',
-    '该变更可能没有在这个 Controller 上生效，或者在所有 Controller 上都没有生效',
-    '用 mqadmin getSyncStateSet 检查该副本组，并将此错误作为缺陷报告；如果它始于一次升级，请回到之前的版本；最后一次失败一小时后不再报告此问题',
-  ],
-  'controller-too-old': [
-    'Controller {controller} 已停止于 {problem}',
-    '它既不能跟随 Leader，也不能接替 Leader',
-    '保留其存储，用各 Controller 运行过的最新版本重新启动它',
-  ],
-  'no-quorum': [
-    '没有活跃的 Controller；{total} 个中有 {living} 个有响应',
-    'Broker 无法切换',
-    '启动 Controller，直到有 {needed} 个在运行',
-  ],
-  'no-leader': [
-    '没有活跃的 Controller；{total} 个中有 {living} 个有响应',
-    'Broker 无法切换',
-    '查看 Controller 日志，找出 Leader 选举失败的原因',
-  ],
-  'several-leaders': [
-    '有多个 Controller 是 Leader：{controllers}',
-    '它们可能为同一个副本组选出不同的主节点',
-    '确认各 Controller 能互相连接或连接同一个 etcd 集群，且 {keys} 一致',
-  ],
-  'other-leader': [
-    'Controller {controller} 跟随 {followed}，但 Leader 是 {leader}',
-    'Controller 组能容忍的故障变少',
-    '确认各 Controller 能互相连接或连接同一个 etcd 集群，且 {keys} 一致',
-  ],
-  'without-leader': [
-    'Controller {controller} 没有跟随任何 Leader，但 Leader 是 {leader}',
-    'Controller 组能容忍的故障变少',
-    '确认各 Controller 能互相连接或连接同一个 etcd 集群，且 {keys} 一致',
-  ],
-  'controller-learner': [
-    'Controller {id}:{controller} 仍是 Learner',
-    '追平之前，它不能提高容错能力',
-    '以 controllerDLegerSelfId={id} 启动它，或将其移除：{$removeController}',
-  ],
-  'stale-master': [
-    '{name} 的副本 {staleId} 缺少副本 {id}（{address}）上已确认的消息；它是从备份恢复的吗？',
-    '消费者读不到这些消息',
-    '先备份两者的存储；如要找回这些消息：{$elect}，这会丢失纪元 {epoch} 中偏移量 {offset} 之后的全部消息，即主节点此后接收的消息；如要放弃它们：以 haTruncateBelowConfirm=true 重启 {address}',
-  ],
-  'stale-candidates': [
-    '{name} 的副本 {staleId} 缺少副本 {id}（{address}）上已确认的消息；它是从备份恢复的吗？',
-    '{name} 没有主节点：Controller 不会选举其中任何一个副本',
-    '确认副本 {id} 的存储正是所期望的那一份，再选举它：{$elect}',
-  ],
-  'two-masters': [
-    '{name} 有两个正在运行的主节点：路由指向 {routed}，而 {address} 也注册为它的主节点',
-    '两者的消息互不相通，消费者收不到发往另一个主节点的消息',
-    '停止不属于本集群的 Broker（先停它们的从节点），并修正它们的 namesrvAddr 或 brokerName；保留它们的存储，其中可能有已确认的消息',
-  ],
-  'no-brokers': [
-    '未找到任何 Broker',
-    '客户端既不能发送也不能消费',
-    '启动 Broker，并确认其 namesrvAddr 为 {nameServerList}',
-  ],
-  'group-down': [
-    '{name} 的所有副本都已宕机：{addresses}',
-    '其队列既不能写入也不能读取',
-    '启动它们；如果该副本组已下线：{$removeGroup}',
-  ],
-  'group-unknown': [
-    'Controller {controllerList} 不知道 {name}',
-    '它们无法为其切换主节点',
-    '检查其 controllerAddr；如果 Controller 丢失了状态：mqadmin restoreControllerState',
-  ],
-  'master-unregistered': [
-    '{name} 没有已注册的主节点',
-    '该副本组无法接收消息',
-    '启动其主节点，并确认它能连接 NameServer',
-  ],
-  'no-master': [
-    '{name} 没有主节点；其 SyncStateSet 为 [{ids}]',
-    '该副本组无法接收消息',
-    '启动一个已同步的副本：{addresses}；如果它们已永久丢失：{$preview}',
-  ],
-  'too-few-copies': [
-    '{name} 的 SyncStateSet 有 {count} 个成员，但 inSyncReplicas 为 {needed}',
-    '发往主节点的消息会失败',
-    '启动或添加副本；如果可以接受更少的副本，调低 inSyncReplicas 并重启主节点',
-  ],
-  'too-few-in-sync': [
-    '{name} 的 SyncStateSet 有 {count} 个成员，但 minInSyncReplicas 为 {needed}',
-    'Master 会拒绝发送请求',
-    '启动或添加副本；如果 {name} 本不该存在，请更正 {address} 的 brokerName；万不得已时才接受更少的副本，此时一次故障就可能丢失消息：{$acceptFewerCopies}，事后再改回 {needed}',
-  ],
-  'too-few-joined': [
-    '{name} 的 SyncStateSet 有 {count} 个成员，但 minInSyncReplicas 为 {needed}；在其之外运行的有：{addresses}',
-    'Master 会拒绝发送请求',
-    '如果 {$haStatus} 显示它们正在追赶，请等待；否则查看它们的日志，并确认它们能连接主节点，且 TLS 设置和凭据与主节点一致',
   ],
   'wrong-route': [
     'Controller 已选 {address} 为 {name} 的主节点，但客户端被路由到 {routed}',
@@ -215,41 +79,6 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '{name} 的上传落后 {minutes} 分钟',
     'CommitLog 上传之前不会被删除，磁盘写满后发送会被拒绝',
     '确认 mqadmin brokerStatus 中的 tieredBehindBytes 在下降，并检查到对象存储的带宽',
-  ],
-  'replica-expired': [
-    '{name} 的副本 {id}（{address}）无法追平：主节点已删除它接下来需要的日志',
-    '该副本组少了一份副本',
-    '先等一分钟，它通常会自动重新复制；否则请停止它，将其存储目录移到别处，只放回 brokerIdentity，再启动它',
-  ],
-  'replica-behind': [
-    '{name} 的副本 {id}（{address}）在线，但未同步',
-    '不计该副本，{name} 的 SyncStateSet 中有 {count} 个存活的成员',
-    '{$haStatus}；如果它没有在追赶，请查看其日志',
-  ],
-  'replica-down': [
-    '{name} 的副本 {id}（{address}）已宕机',
-    '不计该副本，{name} 的 SyncStateSet 中有 {count} 个存活的成员',
-    '启动它，如果它再次退出，请查看其输出；仅当它已永久丢失：{$removeReplica}',
-  ],
-  'replica-unregistered': [
-    '{name} 的副本 {id}（{address}）在线，但未向 NameServer 注册',
-    '无法检查它；它成为主节点后，客户端也找不到它',
-    '确认其 namesrvAddr 为 {nameServerList}，且它能连接这些地址',
-  ],
-  'epoch-ahead': [
-    '{address} 处于 {name} 的纪元 {epoch}，而 Controller 处于纪元 {masterEpoch}',
-    'Controller 丢失了状态，可能选出缺少消息的副本',
-    '不要重启 Broker；如果 controllerStorePath 有误，请更正；如果存储是旧的副本，停止所有 Controller，移走它们的存储后以空存储启动：见 docs/operations/manual.md 中的 “Restore a controller”',
-  ],
-  'epoch-behind': [
-    '{address} 处于 {name} 的纪元 {epoch}，而 Controller 处于纪元 {masterEpoch}',
-    '它没有从当前主节点复制',
-    '确认 {address} 能连接 Controller 和主节点；如果能连接，请重启它',
-  ],
-  'replication-lag': [
-    '从节点 {slave} 落后其主节点 {address} {mib} MiB',
-    '它不能成为主节点，还会使主节点大量读盘',
-    '反复执行 {$haStatus}：如果差距在扩大，说明它的网络或磁盘太慢',
   ],
   'clock-ahead': [
     '{address} 的时钟比其他节点快 {seconds} 秒',
@@ -346,36 +175,6 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '那里的问题不会被报告',
     '先解决上面的问题；检查地址（-n、-a）和用户的权限',
   ],
-  'replicas-together': [
-    '{name} 的整个 SyncStateSet 都位于 {domain}',
-    '该处故障后，将没有拥有全部已确认消息的副本可供选举',
-    '在别处运行 {name} 的一个已同步副本',
-  ],
-  'controllers-together': [
-    '位于 {domain} 的 Controller 太多，其余的不构成多数',
-    '该处故障后，那里的主节点无法被替换',
-    '在三个不同的位置各运行一个 Controller',
-  ],
-  'etcd-controllers-together': [
-    '所有 Controller 都位于 {domain}',
-    '该处故障后，那里的主节点无法被替换',
-    '在别处再运行一个 Controller',
-  ],
-  'no-master-electable': [
-    '{name} 没有主节点；其 SyncStateSet 为 [{ids}]',
-    '该副本组无法接收消息',
-    '启动已同步的副本：{addresses}；仅当它们已永久丢失时：{$elect}，这会丢失纪元 {epoch} 中偏移量 {offset} 之后的全部消息；{$preview} 可估算丢失量',
-  ],
-  'group-unadopted': [
-    '{name} 没有主节点：其 Broker {addresses} 正在运行，但 Controller 不知道该副本组',
-    '该副本组无法接收消息，Controller 在等待可能拥有更多消息的副本',
-    '启动所有仍保有存储的副本；仅当没有其他存储时：{$elect}，这会丢失纪元 {epoch} 中偏移量 {offset} 之后的全部消息',
-  ],
-  'history-replaced': [
-    '{address} 在 {name} 之外运行，主节点 {master} 的日志不是它的日志的延续；是否有空的 Broker 接管了该组？',
-    '消费者无法读取该日志中的消息',
-    '保留 {address} 的存储；若要恢复它的日志，请停止新的 Broker、移走它们的存储（它们已接收的消息只保存在其中）、对该副本组运行 mqadmin cleanBrokerMetadata -l，再重启旧副本：见 docs/operations/manual.md 中的 “An empty broker has taken over”',
-  ],
   'modes-mixed': [
     '{name} 中既有 Controller 模式的 Broker（{controlled}），也有未启用该模式的 Broker（{classic}）',
     '两种模式之间不会复制，也无法主从切换',
@@ -390,21 +189,6 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '无法确认 {name} 的从节点 {address} 已有主节点 {master} 的用户：{problem}',
     '主从切换可能拒绝合法用户，或恢复已撤销的权限',
     '排除该原因，并为两个 Broker 配置相同的 innerClientAuthenticationCredentials；参见 docs/operations/manual.md 的“Move the users”',
-  ],
-  'broker-unlisted': [
-    'Broker {address} 正在运行，但不是 {name} 的副本：{problem}',
-    '它不能成为主节点，也不算作一份副本',
-    '检查其 controllerAddr 和日志；如果它的 ID 已被移除或是复制来的，且 {name} 另有主节点，则停止它，移走其存储目录，再以空存储启动',
-  ],
-  'replica-cut-off': [
-    '{name} 的副本 {id}（{address}）正在运行，但 Controller 收不到它的心跳',
-    '它不能成为主节点',
-    '检查其磁盘和 controllerAddr，并确认它能连接 {controllerList}',
-  ],
-  'replica-replaced': [
-    '{name} 的副本 {id}（{address}）已停止，其地址已被另一个 ID 的副本使用',
-    '该副本组重启后，Controller 可能会等待它',
-    '确认那里挂载的存储卷无误；仅当它的存储是有意替换的：{$removeReplica}',
   ],
   'master-unreachable': [
     '{name} 的主节点 {address} 在路由中，但无响应：{problem}',
@@ -604,16 +388,6 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     'mqadmin doctor --probe 可试发一条消息',
   ],
   'inventory-unknown': ['完全停止的副本组', '没有 Controller 列出副本组', '用 mqadmin doctor -b 指定它们'],
-  'master-cut-off': [
-    'Controller 认为 {name} 没有主节点：已同步的副本 {address} 正在运行，但 Controller 收不到它的心跳',
-    '该副本组无法切换；只有该 Broker 被允许独自继续时才能接收消息',
-    '检查其磁盘和 controllerAddr，并确认它能连接 {controllerList}；如果还有其他已同步的副本，也可以启动它',
-  ],
-  'slaves-disconnected': [
-    '{name} 的 {total} 个运行中的从节点里，只有 {count} 个连接着主节点',
-    '其余从节点收不到新消息',
-    '{$haStatus} 可列出已连接的从节点；确认其余从节点能连接主节点的 brokerIP2 和 haListenPort',
-  ],
   'releases-mixed': [
     '各服务器运行的发行版本不同：{releases}',
     '升级或迁移期间这是正常的；结束后仍如此，说明遗漏了某台服务器',

@@ -9,6 +9,21 @@ const ignored = { short: [long], long: [`^(?!.*${long})`] };
 const skippedFile = process.env.BATONMQ_SKIPPED_FILE;
 const reporters = ['default', [`${__dirname}/tools/ci/skipped-reporter.cjs`, { file: skippedFile }]];
 
+/**
+ * The libraries that are or import ES modules, which Jest loads only with an experimental flag. They are compiled to
+ * CommonJS instead, so that `jest` works however it is started.
+ */
+const ES_MODULES = [
+  '@fastify/cookie',
+  '@opentelemetry/otlp-grpc-exporter-base',
+  '@peculiar',
+  'asn1js',
+  'commander',
+  'cookie',
+  'fast-check',
+  'pure-rand',
+];
+
 /** Tests run from source: the `@batonmq/source` condition of each package's exports points at src/index.ts. */
 module.exports = {
   testEnvironment: `${__dirname}/tools/jest/environment.cjs`,
@@ -18,15 +33,16 @@ module.exports = {
   testTimeout: 600_000,
   testMatch: ['**/src/**/*.spec.ts', '**/test/**/*.spec.ts'],
   transform: {
-    '^.+\\.ts$': [
+    '\\.(ts|[cm]?js)$': [
       '@swc/jest',
       {
-        jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
+        jsc: { parser: { syntax: 'typescript' }, target: 'esnext' },
         module: { type: 'commonjs' },
         sourceMaps: true,
       },
     ],
   },
+  transformIgnorePatterns: [`^(?!.*/node_modules/(${ES_MODULES.join('|')})/).*\\.[cm]?js$`],
   testEnvironmentOptions: { customExportConditions: ['@batonmq/source', 'node', 'require', 'default'] },
   moduleFileExtensions: ['ts', 'js', 'cjs', 'mjs', 'json', 'node'],
   testPathIgnorePatterns: ['/node_modules/', '/dist/', '/out-tsc/', ...(ignored[specs] ?? [])],

@@ -8,13 +8,7 @@ permissions:
   contents: read
 jobs:
   verify:
-    strategy:
-      fail-fast: false
-      matrix:
-        node: ['24', '26']
     uses: ./.github/workflows/verify.yml
-    with:
-      node: ${{ matrix.node }}
   explore:
     runs-on: ubuntu-24.04
     timeout-minutes: 360

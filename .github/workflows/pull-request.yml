@@ -1,4 +1,4 @@
-# .ci/run selects its own versions of Node.js. All other checks run nightly and for a release (verify.yml).
+# All other checks run nightly and for a release (verify.yml).
 name: CI
 on:
   pull_request:

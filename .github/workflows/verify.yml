@@ -3,10 +3,6 @@
 name: Verify
 on:
   workflow_call:
-    inputs:
-      node:
-        type: string
-        default: '26'
 permissions:
   contents: read
 jobs:
@@ -40,7 +36,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          node-version: ${{ inputs.node }}
+          node-version: 26
       # .ci/install gets Java and SeaweedFS from conda-forge.
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
       # The Kubernetes suite creates and deletes its own cluster.
@@ -66,7 +62,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
-          node-version: ${{ inputs.node }}
+          node-version: 26
       - run: npm ci
       - run: npm run demo
       # The demo and `npm start`, and then topic names on the real file system.

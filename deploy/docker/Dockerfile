@@ -1,6 +1,6 @@
 # The BatonMQ distribution, with the layout and user of RocketMQ's image.
 #   docker build -f deploy/docker/Dockerfile -t batonmq .
-# BASE: any Linux with glibc, a shell, Node.js 20.19 or later, and npm.
+# BASE: any Linux with glibc, a shell, Node.js 26 or later, and npm.
 ARG BASE=node:26-bookworm-slim
 
 FROM ${BASE} AS build

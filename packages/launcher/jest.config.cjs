@@ -1,1 +1,6 @@
-module.exports = { ...require('../../jest.preset.cjs'), displayName: 'launcher', rootDir: __dirname };
+module.exports = {
+  ...require('../../jest.preset.cjs'),
+  displayName: 'launcher',
+  rootDir: __dirname,
+  setupFilesAfterEnv: ['<rootDir>/test/errors-of-node.cjs'],
+};

@@ -35,7 +35,7 @@ write('package.json', {
     './package.json': './package.json',
   },
   files: ['dist', 'src', '!**/*.spec.ts', '!**/*.tsbuildinfo'],
-  engines: { node: '>=20.19' },
+  engines: { node: '>=26' },
   scripts: {
     build: 'node ../../tools/build/tsc.mjs build .',
     lint: 'node ../../tools/lint/lint.mjs .',

@@ -2,9 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
-const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+const ROOT = join(import.meta.dirname, '../..');
 /** Ignored by git and by all tools. */
 export const PLACE = join(ROOT, '.nx', 'bench');
 
@@ -27,7 +26,7 @@ export function builtOf(commit, say) {
   return { sha, directory };
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   const { directory } = builtOf(process.argv[2], (line) => process.stderr.write(`${line}\n`));
   process.stdout.write(`${directory}\n`);
 }

@@ -6,7 +6,6 @@ import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { areasOf, listAllSteps } from './checks.mjs';
-import { OLDEST_NODE_VERSION } from './node-versions.mjs';
 import { Passes } from './passes.mjs';
 import { stepsForSkipped } from './readme-commands.mjs';
 import { Runner } from './runner.mjs';
@@ -42,11 +41,6 @@ function temporaryFile(t) {
 test('a pull request runs .ci/run once, and nothing else', () => {
   assert.deepEqual(workflow('pull-request').match(/(?<=- run: .* )\S+$/gm), ['.ci/run']);
   assert.doesNotMatch(workflow('pull-request'), /matrix|workflows\//);
-});
-
-test('the oldest Node.js of the checks is the oldest that the workspace allows', () => {
-  const { engines } = JSON.parse(readFileSync('package.json', 'utf8'));
-  assert.equal(`${engines.node}.0`, `>=${OLDEST_NODE_VERSION}`);
 });
 
 test('nightly runs and releases verify every area, and call no other workflow', () => {

@@ -1,7 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { OLDEST_NODE_VERSION } from './node-versions.mjs';
 
 const quoted = (text) => `'${text.replaceAll("'", "'\\''")}'`;
 
@@ -37,7 +36,6 @@ export class ReadmeCommands {
 
   asUser = {
     name: 'README commands',
-    node: OLDEST_NODE_VERSION,
     command:
       `node tools/ci/ordinary-user.mjs --cache ${this.#cache} --skipped ${quoted(this.#skipped)} ` +
       `--command ${quoted(readCommands())}`,

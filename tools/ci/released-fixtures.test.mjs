@@ -8,7 +8,7 @@ const BROKER = 'e2e/integration/formats/fixtures';
 const CONTROLLER = 'packages/controller/test/fixtures';
 const ETCD = 'packages/controller-etcd/test/fixtures';
 
-/** Once a line is on main, it is never edited or removed. */
+/** Once a released commit has a line, it is never edited or removed. */
 const DIGESTS = {
   [`${BROKER}/format-1`]: '2e9ad6ae38994c34',
   [`${BROKER}/format-1-2fa818a7`]: 'cbcae9d3013027f9',

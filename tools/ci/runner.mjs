@@ -1,13 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { installNode } from './node-versions.mjs';
 import { countTests } from './test-counts.mjs';
 
 /**
  * @typedef {object} Step
  * @property {string} name
  * @property {string} command a command line for bash
- * @property {string} [node] the exact version of Node.js on the command's PATH; by default, the PATH is unchanged
  * @property {string} [area] selects the step in `npm run verify -- --area`
  * @property {boolean} [mayRepeat] whether a failure is repeated once, because the step uses real processes and networks
  * @property {number} [hungMinutes] an attempt that takes longer is stopped, and has failed
@@ -44,18 +42,11 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
  * @param {Step} step
  * @param {AbortSignal} stop
  */
-async function attempt({ name, command, node }, stop) {
-  console.log(`=== ${name}: started${node === undefined ? '' : ` on Node.js ${node}`}`);
+async function attempt({ name, command }, stop) {
+  console.log(`=== ${name}: started`);
   const startMs = performance.now();
-  let { PATH } = process.env;
-  try {
-    if (node !== undefined) PATH = `${installNode(node)}:${PATH}`;
-  } catch (error) {
-    console.log(`${error.message}\n=== ${name}: failed to install Node.js ${node}`);
-    return { ok: false, passed: 0, failed: 0 };
-  }
   const child = spawn('bash', ['-o', 'pipefail', '-c', command], {
-    env: { ...env, PATH },
+    env,
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });

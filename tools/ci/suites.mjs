@@ -2,15 +2,16 @@ import { readdirSync } from 'node:fs';
 
 /**
  * The suites of every CI run: the deployment guide's page, the guides' examples, a group with Java brokers, the
- * upgrades and the official clients.
+ * rolling upgrade, the official clients, and users' test runners.
  */
 export const MANDATORY_SUITES = [
   /^deployment\/controller-mode$/,
   /^examples\//,
   /^failover\/mixed-groups$/,
-  // The rehearsals of a whole installation take too long for every run.
-  /^upgrade\/(?!migration$|from-rocketmq-4$)/,
+  /^upgrade\/rolling-upgrade$/,
   /^quick\/peers$/,
+  // An upgrade of a library can make a package unloadable in Jest, and our own specs would not notice.
+  /^clients\/test-runners$/,
 ];
 
 export const isMandatory = ({ name }) => MANDATORY_SUITES.some((pattern) => pattern.test(name));

@@ -72,7 +72,7 @@ await create(
     filter: (path) => path === '.' || contents.includes(path.split('/')[1]),
     // Windows has no executable bit to copy.
     onWriteEntry: (entry) => {
-      if (entry.path.startsWith('./bin/')) entry.stat.mode |= 0o755;
+      if (entry.path.startsWith('./bin/')) entry.mode |= 0o755;
     },
   },
   // Without an entry for the directory itself, a strict umask of root would close it to the services' user.

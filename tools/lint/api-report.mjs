@@ -16,7 +16,7 @@ const { values, positionals } = parseArgs({ allowPositionals: true, options: { w
 const directories = positionals.length > 0 ? positionals : packageFolders().map((name) => `packages/${name}`);
 const compilerOptions = {
   module: 'nodenext',
-  lib: ['es2023'],
+  lib: ['esnext'],
   // A package may use Node.js globals, such as AbortSignal, without importing anything that declares them.
   types: ['node'],
   typeRoots: [fileURLToPath(new URL('../../node_modules/@types', import.meta.url))],

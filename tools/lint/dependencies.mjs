@@ -24,6 +24,8 @@ const NOT_IMPORTED = [
   '@aws-sdk/client-s3',
   // It is a peer of the OpenTelemetry SDK.
   '@opentelemetry/api',
+  // It is a peer of the ASN.1 packages.
+  'asn1js',
 ];
 
 const readJson = (file) => JSON.parse(readFileSync(file, 'utf8'));

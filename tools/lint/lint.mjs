@@ -12,7 +12,7 @@ const paths = positionals.map((path) => relative(ROOT, path) || '.');
 // A command is a list of arguments for Node.js, because the links in node_modules/.bin need a shell on Windows.
 const build = ['tools/build/tsc.mjs', 'build'];
 const oxfmt = ['node_modules/oxfmt/bin/oxfmt', ...paths];
-const oxlint = ['node_modules/oxlint/bin/oxlint', '--config=oxlint.config.mjs', '--format=unix', ...paths];
+const oxlint = ['node_modules/oxlint/bin/oxlint', '--format=unix', ...paths];
 /** The boundary rule reads Nx's cached project graph, and is skipped without one. In a task of Nx, it is up to date. */
 const refreshGraph = process.env.NX_TASK_TARGET_PROJECT ? [] : [['node_modules/nx/dist/bin/nx.js', 'show', 'projects']];
 

@@ -1,4 +1,4 @@
-// Our own lint rules. oxlint.config.mjs says where each one applies.
+// Our own lint rules. oxlint.config.mts says where each one applies.
 import { noBlockingSync } from './blocking-syncs.mjs';
 import { oneStep } from './plain-code.mjs';
 

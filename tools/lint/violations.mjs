@@ -176,6 +176,13 @@ const inSources = [
     what: 'a cache with a real clock',
     code: 'new LRUCache({ ttl: 1 });',
   },
+  { project: 'raft', rule: 'no-restricted-properties', what: "Temporal's clock", code: 'Temporal.Now.instant();' },
+  ...['raft', 'host'].map((project) => ({
+    project,
+    rule: 'no-restricted-properties',
+    what: `a function that Node.js lacks, in ${project}`,
+    code: 'Math.sumPrecise([1]);',
+  })),
   { project: 'raft', rule: 'batonmq/no-host-bypass', what: 'a dynamic import', code: "void import('./index');" },
   { project: 'raft', rule: 'batonmq/no-host-bypass', what: 'a call of require', code: "require('./index');" },
   { project: 'raft', rule: 'batonmq/no-host-bypass', what: 'the current date', code: 'new Date();' },

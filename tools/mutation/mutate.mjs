@@ -41,7 +41,6 @@ if (values.help) {
   process.exit(0);
 }
 if (!Object.hasOwn(TARGETS, name) || !(minutes > 0 && mutantMs > 0)) fail(USAGE);
-if (Number.parseInt(process.versions.node, 10) < 24) fail(`expected Node.js 24 or later, found ${process.version}`);
 
 process.chdir(fileURLToPath(new URL('../..', import.meta.url)));
 const directory = `packages/${name}`;

@@ -22,8 +22,7 @@ export function requireFromSources(directory) {
   const [, swcOptions] = /** @type {any} */ (Object.values(preset.transform)[0]);
   const compiled = new Map();
 
-  // The types of Node.js 20 lack this function. Stryker needs Node.js 22.
-  /** @type {any} */ (module).registerHooks({
+  module.registerHooks({
     resolve(specifier, context, next) {
       const { url } = resolveTypeScript(specifier, context, next);
       return { url: url.includes('/node_modules/') ? url : url.replace(original, sandbox) };

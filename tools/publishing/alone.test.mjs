@@ -87,7 +87,7 @@ async function relocation() {
 
 async function runProgram(project, program) {
   const relocate = program.source.includes('@batonmq/simulator') ? String : await relocation();
-  project.write('example.mjs', transformSync(relocate(program.source), { loader: 'ts', target: 'node20' }).code);
+  project.write('example.mjs', transformSync(relocate(program.source), { loader: 'ts', target: 'node26' }).code);
   await project.check('node example.mjs', program);
 }
 

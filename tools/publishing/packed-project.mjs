@@ -23,6 +23,6 @@ export async function packedProject() {
   write('package.json', '{ "private": true }');
   await run('npm', ['pack', '--silent', '-w', 'packages', '--pack-destination', directory], ROOT);
   const tarballs = readdirSync(directory).flatMap((name) => (name.endsWith('.tgz') ? [`./${name}`] : []));
-  await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...tarballs, 'zod@4', '@types/node@20']);
+  await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...tarballs, 'zod@4', '@types/node@26']);
   return { directory, run, write, node: (...args) => run(process.execPath, args) };
 }

@@ -17,7 +17,7 @@ after(async () => {
 });
 
 const lines = ({ stdout }) => stdout.trim().split('\n');
-const script = (source) => node(write('script.mjs', transformSync(source, { loader: 'ts', target: 'node20' }).code));
+const script = (source) => node(write('script.mjs', transformSync(source, { loader: 'ts', target: 'node26' }).code));
 const withClient = (nameServers, source) => `
   import { Consumer, Producer, PullConsumer, SimpleConsumer } from '@batonmq/client';
   const nameServers = '${nameServers}';
@@ -169,7 +169,8 @@ describe('platforms', () => {
   }
 
   for (const [runtime, ...args] of [['bun'], ['deno', 'run', '--allow-all']]) {
-    const skip = spawnSync(runtime, ['--version']).status !== 0 && `${runtime} is not installed`;
+    const skip =
+      spawnSync(runtime, ['--version']).status !== 0 && `${runtime} is not installed; npm run verify installs it`;
     it(`the client and an embedded broker run on ${runtime}`, { skip }, async () => {
       assert.deepEqual(lines(await run(runtime, [...args, write('entry.mjs', roundTrip(runtime))])), ['5000']);
       assert.deepEqual(lines(await run(runtime, [...args, 'custom-capability.mjs', `${runtime}-data`])), [

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { run } from './processes.mjs';
 
-const PNPM = 'pnpm@12.31.0';
+const PNPM = 'pnpm@12.32.0';
 
 /** Installs pnpm in the directory. @returns an environment in which `pnpm` runs, and keeps its downloads there */
 export async function withPnpm(directory) {

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { freePorts } from 'batonmq';
 import { run, startServer } from './processes.mjs';
 
-/** The last release that runs on Node.js 20. Not a dependency of the workspace, because it brings 300 packages. */
-const VERDACCIO = 'verdaccio@6.8.0';
+/** Not a dependency of the workspace, because it brings 300 packages. */
+const VERDACCIO = 'verdaccio@6.10.4';
 
 /** Installs and starts a registry on loopback that accepts any token and has no upstream. @returns its URL */
 export async function startVerdaccio(directory) {

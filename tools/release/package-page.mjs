@@ -60,7 +60,7 @@ function withNpmCommands(readme, name, packages) {
 function noticeOf(readme, { name }) {
   const names = [name, ...(installLineOf(readme)?.alsoNeeded ?? [])].join(' ');
   if (!readme.includes(INSTALL_MARK)) return `Install it with \`npm install ${names}\`.`;
-  const needs = 'It needs only Node.js 26, or at least 20.19.';
+  const needs = 'It needs only Node.js 26.';
   return readme.includes('```ts') ? `${needs} To import it in a project, run \`npm install ${names}\`.` : needs;
 }
 

@@ -6,8 +6,7 @@ import { anonymousMbOf } from '../bench/capacity/usage.mjs';
 import { RESOURCES, levelOf } from './levels.mjs';
 import { Probes } from './retained.mjs';
 
-const isSupported = process.platform === 'linux' && Number.parseInt(process.versions.node, 10) >= 24;
-const skip = !isSupported && 'the soak test runs on Linux with Node.js 24 or later';
+const skip = process.platform !== 'linux' && 'the soak test runs on Linux';
 
 /**
  * Evaluates each message from its parent. It is as large as a broker, because the tolerance is a share of the size. The

@@ -1,5 +1,5 @@
 // Runs a three-replica cluster and its proxy with mixed traffic, retention and failovers, while topics, groups and
-// clients come and go. It uses the image's version of Node.js, which it fetches if necessary, and supervisors:
+// clients come and go. It uses supervisors:
 //   npx nx soak tools -- [--minutes 30] [--rate 6] [--keep DIR] [--chaos SEED] [--inject-loss] [--report]
 // Exits with 0 only if no acknowledged message was lost. From 10 minutes on, heap, buffers, metric series and
 // descriptors must have levelled off. From 30 minutes on, so must process memory and disk use, and a run that passes
@@ -17,7 +17,6 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sum } from '../bench/capacity/usage.mjs';
 import { DOCS, environment, writeResults, writeSection } from '../bench/documents.mjs';
-import { continueOnImageNode } from '../support/image-node.mjs';
 import { optionsOf } from '../support/options.mjs';
 import { LONG_LIVED_BROKER, failOver, untilAllInSync } from './failovers.mjs';
 import { RESOURCES, growthOf } from './levels.mjs';
@@ -64,8 +63,6 @@ if (values.report) {
   await writeDocuments(JSON.parse(readFileSync(RESULTS, 'utf8')));
   process.exit(0);
 }
-
-continueOnImageNode();
 
 const judgesLevels = chaosSeed === undefined;
 const clamp = (value, min, max) => Math.min(Math.max(value, min), max);

@@ -120,7 +120,7 @@ test.each([
   (_how, signal) =>
     withGroup(async ({ admin, brokers, master, whole, recordAt, send }) => {
       const slave = brokers.find((broker) => broker !== master) as ServerProcess;
-      const last = whole.lastIndexOf('DAA320A7', undefined, 'hex') - 4;
+      const last = whole.lastIndexOf(Buffer.from('DAA320A7', 'hex')) - 4;
       for (const broker of [slave, master]) {
         await broker.kill(signal);
         // Another broker becomes master and keeps appending.

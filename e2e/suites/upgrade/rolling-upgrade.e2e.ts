@@ -29,10 +29,9 @@ const origin = build === undefined ? `this build (the clone lacks ${release})` :
 if (build === undefined) console.warn(`Not tested against ${release}: run "git fetch --unshallow" to get it.`);
 
 const FILE_SIZES = { mappedFileSizeCommitLog: LOG_FILE_BYTES, mappedFileSizeConsumeQueue: 60_000 };
-const VARIANTS: { name: string; keys: Record<string, boolean>; hasCrashes: boolean }[] = [
-  { name: 'with allAckInSyncStateSet and crashes', keys: { allAckInSyncStateSet: true }, hasCrashes: true },
-  // Each build has its own defaults here, and those of the first release do not survive a crash of the master.
-  { name: 'without any durability key', keys: {}, hasCrashes: false },
+const VARIANTS: { name: string; keys: Record<string, boolean> }[] = [
+  { name: 'with allAckInSyncStateSet', keys: { allAckInSyncStateSet: true } },
+  { name: 'without any durability key', keys: {} },
 ];
 
 /** Topics, groups and offsets created during the upgrade. Every broker must have them, whichever build created them. */
@@ -131,7 +130,7 @@ async function replace(
   await part.start();
 }
 
-test.each(VARIANTS)(`an upgrade from ${origin} and its rollback lose nothing, $name`, ({ keys, hasCrashes }) =>
+test.each(VARIANTS)(`an upgrade from ${origin} and its rollback lose nothing, $name`, ({ keys }) =>
   withTemporaryDirectory('upgrade', async (directory) => {
     const deployment = new Deployment(directory, { ...FILE_SIZES, ...keys });
     const queries = new AdminQueries();
@@ -176,7 +175,7 @@ test.each(VARIANTS)(`an upgrade from ${origin} and its rollback lose nothing, $n
       const replaceControllers = async (by: string | undefined): Promise<void> => {
         for (const [index, peer] of peers.entries()) {
           await replace(admin, peer, by, 'SIGTERM');
-          if (hasCrashes && index === 1) await killMaster();
+          if (index === 1) await killMaster();
         }
       };
       const replaceNameServer = async (by: string | undefined): Promise<void> => {
@@ -193,9 +192,9 @@ test.each(VARIANTS)(`an upgrade from ${origin} and its rollback lose nothing, $n
       const replaceBrokers = async (by: string | undefined, isRollback: boolean): Promise<void> => {
         for (const [index, broker] of brokers.entries()) {
           await tables.grow();
-          const signal = hasCrashes && isRollback && index === 0 ? 'SIGKILL' : 'SIGTERM';
+          const signal = isRollback && index === 0 ? 'SIGKILL' : 'SIGTERM';
           await replace(admin, broker, by, signal, tables.latestTopic);
-          if (hasCrashes && index === 1) await killMaster();
+          if (index === 1) await killMaster();
         }
       };
       // The order of docs/operations/upgrade.md. Within a step, a leader or master need not be last, because any may

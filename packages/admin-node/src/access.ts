@@ -62,7 +62,7 @@ async function tlsOf(given: ReadonlyMap<string, string>, isByFlag: boolean): Pro
 
   const options = ConfiguredTls.load(host, { ...config, 'tls.client.authServer': true }).client();
   const checkHostName = config['tls.client.checkHostName'] || !given.has('tls.client.checkHostName');
-  return { ...options, ...systemAuthorities(), checkHostName, rejectionHint: SELF_SIGNED_HINT };
+  return { ...options, ca: systemAuthorities(), checkHostName, rejectionHint: SELF_SIGNED_HINT };
 }
 
 const TRUST_KEYS = ['tls.client.authServer', 'tls.client.trustCertPath', 'tls.test.mode.enable'];
@@ -71,13 +71,10 @@ const SELF_SIGNED_HINT =
   "--tls verifies the server with the system's authorities. For a self-signed certificate or your own authority, " +
   'pass --tlsConfig with a file that has tls.client.trustCertPath=<certificate>, or tls.client.authServer=false to accept any';
 
-/** Before Node.js 22.15, only its own list and `NODE_EXTRA_CA_CERTS` are available, which are the default. */
-function systemAuthorities(): Pick<TlsClientOptions, 'ca'> {
-  const { getCACertificates } = process.getBuiltinModule('node:tls') as {
-    getCACertificates?: (type: 'default' | 'system') => string[];
-  };
-  if (getCACertificates === undefined) return {};
-  return { ca: [...getCACertificates('default'), ...getCACertificates('system')].join('\n') };
+function systemAuthorities(): string {
+  // Loaded on first use, so that commands without TLS start faster.
+  const { getCACertificates } = process.getBuiltinModule('node:tls');
+  return [...getCACertificates('default'), ...getCACertificates('system')].join('\n');
 }
 
 const NO_SERVER = {

@@ -1,13 +1,18 @@
-import pLimit from 'p-limit';
-
 const CONCURRENCY = 16;
 
-/** Maps in order, with a bounded number of requests in flight. */
-export function mapLimited<T, R>(
+/** Maps in order, with a bounded number of requests in flight. Rejects with the first failure. */
+export async function mapLimited<T, R>(
   items: Iterable<T>,
   map: (item: T) => Promise<R>,
   concurrency = CONCURRENCY,
 ): Promise<R[]> {
-  const limit = pLimit(concurrency);
-  return Promise.all([...items].map((item) => limit(map, item)));
+  const results: R[] = [];
+  const all = [...items];
+  // The workers share this iterator, so each item is taken once.
+  const remaining = all.entries();
+  const work = async (): Promise<void> => {
+    for (const [index, item] of remaining) results[index] = await map(item);
+  };
+  await Promise.all(all.slice(0, concurrency).map(work));
+  return results;
 }

@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import '@batonmq/host/require-node';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 // Offline commands for a store directory. The engine does all I/O through a Host, and this file supplies the Node.js
 // one. Requires a build.
+import '@batonmq/host/require-node';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import host from '@batonmq/host';

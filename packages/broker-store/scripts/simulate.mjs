@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util';
 const require = createRequire(import.meta.url);
 const ts = require('typescript');
 require.extensions['.ts'] = (module, path) => {
-  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
+  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ESNext };
   module._compile(ts.transpileModule(readFileSync(path, 'utf8'), { compilerOptions }).outputText, path);
 };
 const { simulate } = require('../test/simulation/simulation.ts');

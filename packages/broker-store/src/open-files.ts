@@ -1,5 +1,5 @@
 import type { Files, OpenFile } from '@batonmq/host';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 
 /** An LRU cache of at most `limit` open files, keyed by path. */
 export class OpenFiles {

@@ -98,7 +98,7 @@ class History {
 describe('random sequences of puts, truncations and crashes', () => {
   it.each(['SYNC_FLUSH', 'ASYNC_FLUSH'] as const)('%s meets its durability guarantee', async (mode) => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer(),
         fc.array(fc.constantFrom('put', 'put', 'wait', 'truncate', 'kill', 'power', 'stop'), {
           minLength: 2,

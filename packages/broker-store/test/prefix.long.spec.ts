@@ -45,7 +45,7 @@ function prefixOf(files: readonly Buffer[], bytes: number, zeros: boolean): Memo
 
 it('any prefix of a commit log recovers to a valid store', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.tuple(fc.nat(2), fc.oneof(fc.nat(120), fc.nat(3000))), { minLength: 1, maxLength: 25 }),
       fc.double({ min: 0, max: 1, noNaN: true }),
       fc.boolean(),

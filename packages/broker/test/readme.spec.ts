@@ -9,7 +9,7 @@ function loadExample(readme: string): { example: (...args: unknown[]) => unknown
   const source = /```ts\n([\s\S]*?)```/.exec(text)![1]!;
   const promised = /\/\/ (.*)/.exec(source)![1]!;
   const { code } = transformSync(source, {
-    jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
+    jsc: { parser: { syntax: 'typescript' }, target: 'esnext' },
     module: { type: 'commonjs' },
   });
 

@@ -16,7 +16,7 @@ function exampleAt(address: string): { run: Example; promised: string | undefine
   const [, names, rest = ''] = /^import (\{.*\}) from '@batonmq\/client';\n([^]*)$/.exec(source) ?? [];
   const body = rest.replace('127.0.0.1:9876', address);
   const program = `run = async (client, console) => { const ${names} = client; ${body} return { producer, consumer }; };`;
-  const { code } = transformSync(program, { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' } });
+  const { code } = transformSync(program, { jsc: { parser: { syntax: 'typescript' }, target: 'esnext' } });
   const run = new Function(`let run; ${code} return run;`)() as Example;
   return { run, promised: /console\.log\(.*\/\/ (.*)/.exec(source)?.[1] };
 }

@@ -1,5 +1,5 @@
 import type { Clock } from '@batonmq/host';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 
 /** Longer than the default timeout of an attempt, so that only one send at a time waits for a master that hangs. */
 const AVOID_MS = 5000;

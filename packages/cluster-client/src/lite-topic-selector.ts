@@ -1,5 +1,5 @@
 import type { Clock } from '@batonmq/host';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import { queueOfHash } from './queue-of-hash';
 import type { QueueRoute, TopicRoute, WritableQueue } from './topic-route';
 

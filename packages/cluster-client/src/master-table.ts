@@ -1,5 +1,5 @@
 import type { Logger } from '@batonmq/host';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { MasterLookup } from './master-call';
 import type { NameServers } from './name-servers';
 import { MASTER_ID } from './topic-route';

@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 
 /** A name server's answer. */
 export interface Listing {

@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 
 interface CacheEntry<T> {
   value: T;

@@ -38,9 +38,9 @@ describe('formatProperties', () => {
     expect(text).toBe('a=true\na.b=1\nb=C:\\\\x\nk\\ \\==\\ \\u00e4\\n\n');
   });
 
-  it('round-trips arbitrary keys and values', () => {
+  it('round-trips arbitrary keys and values', async () => {
     const trimmed = fc.string({ unit: 'binary' }).map((value) => value.trim());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(fc.string({ unit: 'binary', minLength: 1 }), trimmed), (properties) => {
         const entries = Object.entries(properties);
         expect(parseProperties(formatProperties(entries))).toEqual(new Map(entries));

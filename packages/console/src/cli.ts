@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import '@batonmq/host/require-node';
 import { readPem } from '@batonmq/config';
 import { nodeHost, silentLog, textOf } from '@batonmq/host';
 import { ignoreClosedPipes } from '@batonmq/host/internals';

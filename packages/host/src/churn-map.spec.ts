@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ChurnMap, ChurnSet } from './churn-map';
 
 const keys = Array.from({ length: 200 }, (_, key) => key);
@@ -22,8 +22,8 @@ function observe(map: Map<number, number>, set: Set<number>, script: readonly (r
   return [seen, [...map.set(0, 0)], [...set.add(0)]];
 }
 
-it('behaves like a Map or Set, also during iteration', () => {
-  fc.assert(
+it('behaves like a Map or Set, also during iteration', async () => {
+  await fc.assert(
     fc.property(steps, (script) => {
       expect(observe(new ChurnMap(keys.entries()), new ChurnSet(keys), script)).toEqual(
         observe(new Map(keys.entries()), new Set(keys), script),

@@ -29,7 +29,8 @@ export type HostErrorCode =
   | 'CONNECT_FAILED'
   | 'CONNECT_TIMEOUT'
   | 'CONNECTION_CLOSED'
-  | 'COMPRESSION';
+  | 'COMPRESSION'
+  | 'OLD_NODE';
 
 /** A file, network, child process or compression failure. The underlying error, if any, is in `cause`. */
 export class HostError extends BatonError<HostErrorCode> {}

@@ -14,9 +14,7 @@ it.each<[string, number, number, (number | undefined)[]]>([
 });
 
 it('passes a child only flags that its V8 knows', () => {
-  expect(childExecArgv(['--trace-gc'], '11.3.244.8')).toEqual(['--no-memory-reducer', '--trace-gc']);
-  expect(childExecArgv([], '13.6.233.10')).toEqual(['--no-memory-reducer', expect.stringContaining('external')]);
-  expect(childExecArgv([], '14.6.202.34')).toEqual(['--no-memory-reducer']);
+  expect(childExecArgv(['--trace-gc'], '14.6.202.34')).toEqual(['--no-memory-reducer', '--trace-gc']);
   expect(childExecArgv(['--trace-gc'], '99.1.1')).toEqual(['--trace-gc']);
   expect(spawnSync(process.execPath, [...childExecArgv([]), '--eval', '']).status).toBe(0);
 });

@@ -1,5 +1,9 @@
-import { Command, CommanderError, InvalidArgumentError } from 'commander';
+import type * as Commander from 'commander';
 import { version } from './version';
+
+/** Loaded on first use: it is an ES module, which Jest cannot load for a test that only embeds a server. */
+// oxlint-disable-next-line typescript/no-require-imports
+const commander = (): typeof Commander => require('commander') as typeof Commander;
 
 /** The command-line flags common to all RocketMQ programs (ServerUtil). */
 export interface Flags {
@@ -46,6 +50,7 @@ export function readFlags(
   argv: readonly string[],
   { flags: own = [], aliases = {}, helpText }: OwnFlags = {},
 ): FlagsOutcome {
+  const { Command, CommanderError } = commander();
   const command = new Command(program)
     .description(description)
     .option('-c, --configFile <file>', 'properties file', onlyOneFile)
@@ -82,11 +87,13 @@ export function readFlags(
 
 /** RocketMQ reads the first file and commander keeps the last, so either choice would drop settings. */
 function onlyOneFile(path: string, before: string | undefined): string {
+  const { InvalidArgumentError } = commander();
   if (before !== undefined && before !== path) throw new InvalidArgumentError(`Only one file is read: ${before}.`);
   return path;
 }
 
 function addProperty(text: string, before: ReadonlyMap<string, string> = new Map()): ReadonlyMap<string, string> {
+  const { InvalidArgumentError } = commander();
   const equals = text.indexOf('=');
   if (equals < 1) throw new InvalidArgumentError('Expected key=value.');
   return new Map([...before, [text.slice(0, equals).trim(), text.slice(equals + 1).trim()]]);

@@ -8,7 +8,7 @@ describe('the example of the README', () => {
     const text = readFileSync(join(__dirname, '../README.md'), 'utf8');
     const [, source] = /```ts\n([\s\S]*?)```/.exec(text) ?? [];
     const { code } = transformSync(source ?? '', {
-      jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
+      jsc: { parser: { syntax: 'typescript' }, target: 'esnext' },
       module: { type: 'commonjs' },
     });
     const module = { exports: {} as { main?: (argv: string[]) => Promise<number> } };

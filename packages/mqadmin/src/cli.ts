@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// Must be imported first, so that the other modules are cached.
+import '@batonmq/host/require-node';
+// Must precede the other modules, so that they are cached.
 import './cli/compile-cache';
 import { once } from 'node:events';
 import { main } from './main';

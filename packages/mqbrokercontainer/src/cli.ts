@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import '@batonmq/host/require-node';
 import { launch } from '@batonmq/launcher';
 import { program } from './program';
 

@@ -1,6 +1,6 @@
 import { copyString, unshared } from '@batonmq/host/internals';
 import { ResponseCode, type Response } from '@batonmq/remoting';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 
 /** Room for the routes of 100,000 topics in three groups. */
 const MAX_BYTES = 128 * 1024 * 1024;

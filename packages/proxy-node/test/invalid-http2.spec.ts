@@ -43,7 +43,9 @@ it.each([
   const socket = connect({ host: '127.0.0.1', port: grpc, noDelay: true }).on('error', () => {});
   // After a protocol error, a connection with an open call is closed only by the keepalive.
   const ended = new Promise((resolve) =>
-    socket.once('close', resolve).on('data', (bytes) => bytes.includes(Buffer.of(GOAWAY, 0, 0, 0, 0, 0)) && resolve(0)),
+    socket
+      .once('close', resolve)
+      .on('data', (bytes: Buffer) => bytes.includes(Buffer.of(GOAWAY, 0, 0, 0, 0, 0)) && resolve(0)),
   );
   socket.write(Buffer.concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), frame(SETTINGS, 0, 0)]));
   await once(socket, 'data');

@@ -10,7 +10,7 @@ it('has an example that starts a proxy', async () => {
   const text = readFileSync(join(__dirname, '../README.md'), 'utf8');
   const [, source = ''] = /```ts\n([\s\S]*?)```/.exec(text) ?? [];
   const { code } = transformSync(source, {
-    jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
+    jsc: { parser: { syntax: 'typescript' }, target: 'esnext' },
     module: { type: 'commonjs' },
   });
   const module = { exports: {} as { example: (host: Host, transport: ProxyOptions['transport']) => Promise<Proxy> } };

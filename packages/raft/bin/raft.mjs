@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 // Offline operator tool: inspects a node's storage, restores a snapshot, or forces a new single-member cluster.
+import '@batonmq/host/require-node';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { nodeHost, silentLog } from '@batonmq/host';

@@ -16,7 +16,7 @@ function work() {
   const require = createRequire(import.meta.url);
   const { transformSync } = require('@swc/core');
   require.extensions['.ts'] = (module, path) => {
-    const jsc = { parser: { syntax: 'typescript' }, target: 'es2022' };
+    const jsc = { parser: { syntax: 'typescript' }, target: 'esnext' };
     module._compile(transformSync(readFileSync(path, 'utf8'), { jsc, module: { type: 'commonjs' } }).code, path);
   };
   const { simulate } = require('../test/simulation/simulation.ts');

@@ -41,8 +41,8 @@ function meet(a: readonly string[], b: readonly string[]): boolean {
 }
 
 describe('a membership change', () => {
-  it('reaches the target, with overlapping majorities at every step', () => {
-    fc.assert(
+  it('reaches the target, with overlapping majorities at every step', async () => {
+    await fc.assert(
       fc.property(drawn, ({ now, change }) => {
         const next = applyChange(now, change, 9);
         if (next === undefined || next.voters.length === 0) return;
@@ -77,8 +77,8 @@ describe('a membership change', () => {
 });
 
 describe('a configuration on the wire', () => {
-  it('round-trips in entries and snapshots', () => {
-    fc.assert(
+  it('round-trips in entries and snapshots', async () => {
+    await fc.assert(
       fc.property(drawn, ({ now, change }) => {
         const next = applyChange(now, change, 7) ?? now;
         const back = decodeConfiguration(encodeConfiguration(next), next.index);

@@ -12,7 +12,7 @@ const child = `
 const { readFileSync } = require('node:fs');
 const { transformSync } = require('@swc/core');
 require.extensions['.ts'] = (module, path) => {
-  const options = { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } };
+  const options = { jsc: { parser: { syntax: 'typescript' }, target: 'esnext' }, module: { type: 'commonjs' } };
   module._compile(transformSync(readFileSync(path, 'utf8'), options).code, path);
 };
 const { LevelStorage } = require(process.argv[1] + '/src/storage/level.ts');

@@ -8,7 +8,7 @@ import * as ts from 'typescript';
 import * as raft from '../src/index';
 
 const readme = readFileSync(join(__dirname, '../README.md'), 'utf8');
-const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
+const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ESNext };
 
 it('the example of the README runs unmodified', async () => {
   const [port] = await freePorts(1);

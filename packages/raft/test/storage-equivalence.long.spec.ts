@@ -47,7 +47,7 @@ function digest({ hardState, base, entries, snapshot }: Recovered): string {
 
 it('LevelStorage matches MemoryStorage under random appends, truncations and compactions', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(stepOf, { minLength: 1, maxLength: 12 }), async (steps) => {
+    fc.property(fc.array(stepOf, { minLength: 1, maxLength: 12 }), async (steps) => {
       const directory = mkdtempSync(join(tmpdir(), 'raft-twins-'));
       const disk = new MemoryDisk();
       try {

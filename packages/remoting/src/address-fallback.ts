@@ -1,5 +1,5 @@
 import type { Timers } from '@batonmq/host';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { OutgoingRequest, RemotingCommand } from './command';
 import type { Peer } from './peer';
 

@@ -201,19 +201,19 @@ describe('properties', () => {
     language: 'OTHER',
   });
 
-  it('a frame round-trips in both serialize types', () => {
-    fc.assert(
+  it('a frame round-trips in both serialize types', async () => {
+    await fc.assert(
       fc.property(outgoing, (frame) => {
         expect(readAll([encoded(frame)])).toEqual([expected(frame)]);
       }),
     );
   });
 
-  it('many frames in one read, or split anywhere (21.1)', () => {
-    fc.assert(
+  it('many frames in one read, or split anywhere (21.1)', async () => {
+    await fc.assert(
       fc.property(
         fc.array(outgoing, { minLength: 1, maxLength: 4 }),
-        fc.infiniteStream(fc.nat(3000)),
+        fc.iterator(fc.nat(3000), { minLength: Infinity }),
         (frames, cuts) => {
           const bytes = Buffer.concat(frames.map(encoded));
           const chunks: Buffer[] = [];
@@ -246,17 +246,17 @@ describe('properties', () => {
     expect(command?.body).toEqual(Buffer.from([1, 2]));
   });
 
-  it('random bytes cause only typed errors', () => {
+  it('random bytes cause only typed errors', async () => {
     const typed = ['ok', 'FRAME_TOO_LARGE', 'FRAME_MALFORMED', 'HEADER_MALFORMED'];
     const anything = fc.uint8Array({ maxLength: 200 }).map((bytes) => Buffer.from(bytes));
-    fc.assert(fc.property(anything, (bytes) => typed.includes(codeFrom(() => readAll([bytes])))));
-    fc.assert(
+    await fc.assert(fc.property(anything, (bytes) => typed.includes(codeFrom(() => readAll([bytes])))));
+    await fc.assert(
       fc.property(anything, fc.constantFrom(0, 1), (header, codec) =>
         typed.includes(codeFrom(() => readAll([framed(codec, header)]))),
       ),
     );
     const damaged = fc.tuple(outgoing, fc.nat(), fc.nat(255));
-    fc.assert(
+    await fc.assert(
       fc.property(damaged, ([frame, where, value]) => {
         const bytes = encoded(frame);
         bytes[where % bytes.length] = value;

@@ -58,7 +58,7 @@ describe('JSON headers as others write them (21.5)', () => {
   });
 });
 
-it('writes each defined field as a string, and leaves its input unchanged', () => {
+it('writes each defined field as a string, and leaves its input unchanged', async () => {
   const name = fc
     .oneof(fc.string({ unit: 'binary', maxLength: 3 }), fc.constant('toJSON'))
     .filter((one) => !isLargeIndex(one));
@@ -68,5 +68,5 @@ it('writes each defined field as a string, and leaves its input unchanged', () =
     const text = jsonHeaderText(1, 2, 0, 479, 'OTHER', undefined, Object.freeze(fields));
     expect(Object.entries(read(text).extFields)).toEqual(texts);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

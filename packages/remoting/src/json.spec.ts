@@ -122,9 +122,9 @@ it.each([
 describe('properties', () => {
   const json = fc.json({ maxDepth: 5 });
 
-  it('the lenient reader reads valid JSON as JSON.parse does', () => {
+  it('the lenient reader reads valid JSON as JSON.parse does', async () => {
     const hasReference = (text: string): boolean => text.includes('$ref');
-    fc.assert(
+    await fc.assert(
       fc.property(json, (text) => {
         fc.pre(!hasReference(text));
         // Both keep __proto__ as a member.
@@ -134,16 +134,16 @@ describe('properties', () => {
     );
   });
 
-  it('text with any characters survives', () => {
-    fc.assert(
+  it('text with any characters survives', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         expect(new JsonReader(`{0:${JSON.stringify(text)}}`).read()).toEqual({ '0': text });
       }),
     );
   });
 
-  it('what is written is strict JSON, and the same when read', () => {
-    fc.assert(
+  it('what is written is strict JSON, and the same when read', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         fc.pre(!JSON.stringify(value).includes('$ref') && !JSON.stringify(value).includes('null'));
         expect(JSON.stringify(readJson(writeJson(value)))).toBe(JSON.stringify(value));
@@ -151,7 +151,7 @@ describe('properties', () => {
     );
   });
 
-  it('random text causes only typed errors', () => {
+  it('random text causes only typed errors', async () => {
     const pieces = fc.constantFrom(
       '{',
       '}',
@@ -176,7 +176,7 @@ describe('properties', () => {
       '"$ref":"$"',
       'u12',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(pieces, fc.string()), { maxLength: 30 }), (parts) => {
         try {
           read(parts.join(''));

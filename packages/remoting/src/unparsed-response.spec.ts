@@ -63,7 +63,7 @@ function relayed(response: RemotingCommand, serializeType: SerializeType): unkno
   return contentOf(decodeFrame(bytes, 0, bytes.length));
 }
 
-it('an unparsed response reads and relays like a parsed one', () => {
+it('an unparsed response reads and relays like a parsed one', async () => {
   let unparsedCount = 0;
   const property = fc.property(headers, (header) => {
     const unparsed = UnparsedResponse.read(header, undefined);
@@ -73,7 +73,7 @@ it('an unparsed response reads and relays like a parsed one', () => {
     for (const type of ['JSON', 'ROCKETMQ'] as const) expect(relayed(unparsed, type)).toEqual(relayed(parsed, type));
     expect(contentOf(unparsed)).toEqual(contentOf(parsed));
   });
-  fc.assert(property, { numRuns: 1500 });
+  await fc.assert(property, { numRuns: 1500 });
   expect(unparsedCount).toBeGreaterThan(100);
 });
 

@@ -8,7 +8,7 @@ export const KIB = 1024;
 export const MIB = 1024 * KIB;
 
 /** Resolves when all promise callbacks that are due have run. */
-export const settle = (): Promise<void> => new Promise(setImmediate);
+export const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** Returns a function that tells a promise's state: `pending`, `resolved`, or the code of its error. */
 export function stateOf(promise: Promise<unknown> | undefined): () => Promise<string | undefined> {

@@ -8,7 +8,7 @@ describe('the example of the README', () => {
     const [, source] = /```ts\n([\s\S]*?)```/.exec(text) ?? [];
     const [, promised] = /\/\/ (.*)/.exec(source ?? '') ?? [];
     const { code } = transformSync(source ?? '', {
-      jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
+      jsc: { parser: { syntax: 'typescript' }, target: 'esnext' },
       module: { type: 'commonjs' },
     });
     const module = { exports: {} as { example?: () => Promise<string> } };

@@ -1,12 +1,11 @@
-/** The default of Node.js 24 and 26. That of Node.js 20 is 8 KiB. */
+/** The default of Node.js. */
 const POOL_BYTES = 64 << 10;
 
 /**
  * Gives Node's shared pool of small buffers the same size and position at the start of every simulation.
  *
  * Servers charge a slice with the size of its whole allocation, and copy it if that is much larger. These decisions
- * change what is sent when. Without the reset, a seed would run differently on another version of Node.js, and after
- * other seeds in the same process.
+ * change what is sent when. Without the reset, a seed would run differently after other seeds in the same process.
  */
 export function resetBufferPool(): void {
   Buffer.poolSize = POOL_BYTES;

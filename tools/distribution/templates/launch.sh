@@ -11,7 +11,7 @@ done
 root=$(CDPATH= cd -P "$(dirname "$script")/.." && pwd) || exit 1
 
 if ! command -v node >/dev/null; then
-  echo "$0: Node.js 20.19 or later must be on the PATH" >&2
+  echo "$0: Node.js 26 or later must be on the PATH" >&2
   exit 127
 fi
 

@@ -1,3 +1,6 @@
+/** TypeScript's library declares these, so they compile, but Node.js 26 lacks them. */
+export const missingProperties = [{ object: 'Math', property: 'sumPrecise', message: 'Node.js 26 lacks it.' }];
+
 /** The commonly recommended rules for JavaScript and TypeScript, without those that the compiler makes redundant. */
 export const generalRules = {
   'for-direction': 'error',
@@ -29,6 +32,7 @@ export const generalRules = {
   'no-prototype-builtins': 'error',
   'no-regex-spaces': 'error',
   'no-self-assign': 'error',
+  'no-restricted-properties': ['error', ...missingProperties],
   'no-shadow-restricted-names': 'error',
   'no-sparse-arrays': 'error',
   'no-unassigned-vars': 'error',

@@ -1,5 +1,6 @@
 // Bans direct access to time, randomness and I/O in code that runs in the simulator: docs/decisions/0001-host.md.
 import { builtinModules } from 'node:module';
+import { missingProperties } from './general.mjs';
 
 const message = 'Only host and the apps may use Node.js built-ins; use the Host.';
 
@@ -12,7 +13,9 @@ export const hostOnlyImports = (...patterns) => ({
 });
 
 export const hostOnlyProperties = [
+  ...missingProperties,
   { object: 'Date', property: 'now', message: 'Use host.clock.' },
+  { object: 'Temporal', property: 'Now', message: 'Use host.clock.' },
   { object: 'Math', property: 'random', message: 'Use host.random.' },
   { object: 'AbortSignal', property: 'timeout', message: 'A hidden timer: use host.timers.' },
 ];

@@ -10,7 +10,7 @@ import { CRASH_STEP, send, subjects } from './subjects';
 function readExample(): Capability {
   const source = readFileSync(join(__dirname, '../../../../examples/state-machine.mjs'), 'utf8');
   const exports: { pacing?: Capability } = {};
-  const { code } = transformSync(source, { jsc: { target: 'es2022' }, module: { type: 'commonjs' } });
+  const { code } = transformSync(source, { jsc: { target: 'esnext' }, module: { type: 'commonjs' } });
   new Function('require', 'exports', code)(jest.requireActual.bind(jest), exports);
   return exports.pacing as Capability;
 }

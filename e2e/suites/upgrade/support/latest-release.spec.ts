@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { FIRST_RELEASE, latestRelease } from './latest-release';
+import { RELEASED_COMMIT, latestRelease } from './latest-release';
 import { withTemporaryDirectory } from '../../../harness/paths';
 
 const withGit = spawnSync('git', ['--version']).status === 0 ? it : it.skip;
@@ -15,7 +15,7 @@ withGit('takes the highest release before this commit (needs git)', () =>
     };
     git('init');
     commitWith('v0.9.0');
-    expect(latestRelease(cwd)).toBe(FIRST_RELEASE);
+    expect(latestRelease(cwd)).toBe(RELEASED_COMMIT);
 
     for (const tag of ['v0.10.0', 'v0.11.0-rc.1', 'v0.11.0', 'v0.12.0']) commitWith(tag);
     git('checkout', 'v0.11.0');

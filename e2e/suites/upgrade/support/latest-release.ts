@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 
-/** The commit of main that counts as released until there is a tag. */
-export const FIRST_RELEASE = '6017abda064df476479c696719480945b0fbe3f5';
+/** The latest commit that counts as released (docs/decisions/0042-format-version.md), until there is a tag. */
+export const RELEASED_COMMIT = 'ca6baecc707f14742fee497121196687a9a5dfcf';
 
 /** Release candidates, such as `v1.2.3-rc.1`, promise no upgrade. */
 const RELEASE_TAG = /^v\d+\.\d+\.\d+$/;
@@ -9,11 +9,11 @@ const RELEASE_TAG = /^v\d+\.\d+\.\d+$/;
 /**
  * Finds the highest release tag among the ancestors of a clone's HEAD. A tag on HEAD does not count: the release
  * workflow runs on the tag that it publishes, and must test the upgrade to it.
- * @returns FIRST_RELEASE if there is none
+ * @returns RELEASED_COMMIT if there is none
  */
 export function latestRelease(clone: string): string {
   const args = ['tag', '--merged', 'HEAD', '--no-contains', 'HEAD', '--sort=-version:refname'];
   const { status, stdout } = spawnSync('git', args, { cwd: clone, encoding: 'utf8' });
   const tags = status === 0 ? stdout.split('\n') : [];
-  return tags.find((name) => RELEASE_TAG.test(name)) ?? FIRST_RELEASE;
+  return tags.find((name) => RELEASE_TAG.test(name)) ?? RELEASED_COMMIT;
 }

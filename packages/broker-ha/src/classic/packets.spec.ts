@@ -16,8 +16,8 @@ describe('the protocol without a controller', () => {
     expect(encodeClassicHeader(4_096_000, 300).toString('hex')).toBe('00000000003e80000000012c');
   });
 
-  it('decodes reports under any fragmentation and returns the last', () => {
-    fc.assert(
+  it('decodes reports under any fragmentation and returns the last', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.nat(Number.MAX_SAFE_INTEGER), { minLength: 1, maxLength: 8 }),
         fc.array(fc.nat()),
@@ -37,9 +37,9 @@ describe('the protocol without a controller', () => {
     );
   });
 
-  it('decodes packets under any fragmentation', () => {
+  it('decodes packets under any fragmentation', async () => {
     const packet = fc.record({ offset: fc.nat(2 ** 50), body: fc.uint8Array({ maxLength: 40 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(packet, { maxLength: 6 }), fc.array(fc.nat()), (packets, cuts) => {
         const parts = packets.flatMap(({ offset, body }) => [
           encodeClassicHeader(offset, body.length),

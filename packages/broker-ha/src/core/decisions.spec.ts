@@ -101,7 +101,7 @@ describe('leaving the SyncStateSet', () => {
 });
 
 describe('ReplicationWaiters', () => {
-  it('settles as a sorted list would, through growth and wrap-around', () => {
+  it('settles as a sorted list would, through growth and wrap-around', async () => {
     const steps = fc.array(
       fc.oneof(
         fc.record({ add: fc.nat(3000), times: fc.nat(900) }),
@@ -110,7 +110,7 @@ describe('ReplicationWaiters', () => {
       ),
       { maxLength: 20 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (played) => {
         const waiters = new ReplicationWaiters();
         let naive: { end: number; deadline: number; n: number }[] = [];

@@ -49,12 +49,12 @@ describe('findConsistentPoint', () => {
   });
 
   // Models each log as one epoch label per byte, and compares the result with the actual common prefix.
-  it('equals the actual common prefix for random histories', () => {
+  it('equals the actual common prefix for random histories', async () => {
     const steps = fc.array(
       fc.record({ who: fc.nat(2), writes: fc.nat(4), copies: fc.array(fc.nat(6), { minLength: 2, maxLength: 2 }) }),
       { maxLength: 8 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (played) => {
         const logs = [0, 1, 2].map(() => ({ bytes: [] as string[], epochs: [] as EpochEntry[] }));
         played.forEach(({ who, writes, copies }, i) => {

@@ -83,10 +83,10 @@ function feed(bytes: Buffer, cuts: number[], push: (piece: Buffer) => void): voi
 const offsets = fc.integer({ min: 0, max: 2 ** 50 });
 
 describe('fragmentation', () => {
-  it('decodes master messages under any fragmentation', () => {
+  it('decodes master messages under any fragmentation', async () => {
     const packets = fc.array(fc.record({ offset: offsets, body: fc.uint8Array({ maxLength: 50 }) }), { maxLength: 6 });
     const entries = fc.array(fc.record({ epoch: fc.nat(), startOffset: offsets }), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(packets, entries, fc.array(fc.nat(), { maxLength: 40 }), (sent, epochs, cuts) => {
         const response: HandshakeResponse = { maxOffset: 7, lastEpoch: 3, epochs };
         const headers: PacketHeader[] = sent.map(({ offset, body }) => ({
@@ -118,8 +118,8 @@ describe('fragmentation', () => {
     );
   });
 
-  it('decodes slave messages under any fragmentation; the last report of a chunk counts', () => {
-    fc.assert(
+  it('decodes slave messages under any fragmentation; the last report of a chunk counts', async () => {
+    await fc.assert(
       fc.property(
         fc.array(offsets, { minLength: 1, maxLength: 6 }),
         fc.array(fc.nat(), { maxLength: 40 }),

@@ -1,6 +1,6 @@
 import { errorFields } from '@batonmq/host';
 import { type Steps, TaskScheduler } from '@batonmq/host/internals';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { LmqQueue } from '../lmq/lmq-queue';
 import type { StoreComponents } from '../store/store-components';
 import { LmqFallback } from './lmq-fallback';

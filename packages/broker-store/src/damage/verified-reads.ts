@@ -1,5 +1,5 @@
 import { FOUND } from '@batonmq/message';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { BorrowedBytes, CommitLog } from '../log/commit-log';
 import type { LogDamage } from './log-damage';
 

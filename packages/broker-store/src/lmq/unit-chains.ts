@@ -1,5 +1,5 @@
 import type { Checksums } from '@batonmq/host';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import { StoreError } from '../errors';
 import { decodeUnit, type Head, isIntactUnit, NONE, type Unit, UNIT_RECORD_BYTES } from './journal-records';
 import type { LmqJournal } from './lmq-journal';

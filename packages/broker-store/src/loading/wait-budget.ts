@@ -1,5 +1,5 @@
 import type { Timers } from '@batonmq/host';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 
 /** A cached read takes 5 µs, plus a millisecond for several megabytes. The fastest disks take 80 µs. */
 const SLOW_READ_MS = 0.05;

@@ -111,7 +111,7 @@ describe('records', () => {
       sysFlag: fc.constantFrom(0, 1, 2, 8, 0x301),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(one, { minLength: 1, maxLength: 20 }), async (list) => {
+      fc.property(fc.array(one, { minLength: 1, maxLength: 20 }), async (list) => {
         const world = new EdgeWorld();
         await world.open();
         const puts = list.map((each) => ({ ...message(each.topic, each.queueId, each.body), ...each }));

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 const require = createRequire(import.meta.url);
 const { transformSync } = require('@swc/core');
 require.extensions['.ts'] = (module, path) => {
-  const options = { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' }, module: { type: 'commonjs' } };
+  const options = { jsc: { parser: { syntax: 'typescript' }, target: 'esnext' }, module: { type: 'commonjs' } };
   module._compile(transformSync(readFileSync(path, 'utf8'), options).code, path);
 };
 const { MessageStore } = require('../../src/index.ts');

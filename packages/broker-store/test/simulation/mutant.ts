@@ -58,7 +58,7 @@ function codeOf(path: string, mutants: readonly Mutant[]): string {
     if (pieces.length !== 2) throw new Error(`${mutant.file} has ${pieces.length - 1} times: ${mutant.find}`);
     text = pieces.join(mutant.replace);
   }
-  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
+  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ESNext };
   const code = ts.transpileModule(text, { compilerOptions }).outputText;
   if (mutants.length === 0) translated.set(path, code);
   return code;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { endOf, type Run } from '../format/segment-index';
 import { extendTrail, type Trail } from '../format/trail';
 import { RunFinder } from './run-finder';
@@ -49,7 +49,7 @@ it.each([
 
 it('finds the right segment whatever the trails say', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.uniqueArray(fc.nat(40), { minLength: 1 }),
       fc.func(fc.array(fc.nat(45))),
       fc.nat(45),

@@ -1,7 +1,7 @@
 import { isLmqTopic, type QueueEnd } from '@batonmq/broker-store/internals';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { BrokerCore } from '../core/core';
 
 /** Queues examined per request, and ends per response. */

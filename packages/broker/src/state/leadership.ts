@@ -1,7 +1,7 @@
 import type { MessageInput, MessageStore } from '@batonmq/broker-store';
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Host, Scope } from '@batonmq/host';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { AckWaiter } from '../core/write/ack-waiter';
 import { originOf } from '../core/records/record-marks';
 import { LmqOutputs } from './lmq-outputs';

@@ -3,7 +3,7 @@ import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { codeOf } from '@batonmq/host';
 import { copyString } from '@batonmq/host/internals';
 import { decodeMessage } from '@batonmq/message';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import { originOf } from '../core/records/record-marks';
 
 const MAX_SEARCHED = 10_000;

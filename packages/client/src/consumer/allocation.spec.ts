@@ -26,9 +26,9 @@ describe('allocateAveragely', () => {
     expect(allocateAveragely('x', ['a', 'b'], count(4))).toEqual([]);
   });
 
-  it('gives every queue to exactly one member, shares differing by one at most', () => {
+  it('gives every queue to exactly one member, shares differing by one at most', async () => {
     const members = fc.uniqueArray(fc.string(), { minLength: 1, maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(members, fc.nat(100), (names, queues) => {
         const shares = names.map((name) => allocateAveragely(name, names, count(queues)));
         expect(shares.flat()).toEqual(count(queues));

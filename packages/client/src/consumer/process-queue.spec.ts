@@ -26,9 +26,9 @@ describe('ProcessQueue', () => {
     expect(admitted.map(({ body }) => body.buffer.byteLength)).toEqual([10]);
   });
 
-  it('never commits past an in-flight message, in any completion order', () => {
+  it('never commits past an in-flight message, in any completion order', async () => {
     const order = fc.uniqueArray(fc.nat(30), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(order, (ends) => {
         const processQueue = new ProcessQueue(0, new MemoryBudget(100, () => 0));
         const open = new Set(ends);

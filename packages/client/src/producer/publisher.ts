@@ -2,7 +2,7 @@ import { LiteTopicSelector, type TopicRoute } from '@batonmq/cluster-client';
 import { encodeBatch, MAX_DECOMPRESSED_BYTES } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { MAX_FRAME_BYTES } from '@batonmq/remoting/internals';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import { ClientError } from '../errors';
 import { encodeValue } from '../message/json';
 import { areForwarded, withoutDeliveryState } from '../message/forwarded-properties';

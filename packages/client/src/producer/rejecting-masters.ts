@@ -1,5 +1,5 @@
 import type { Clock } from '@batonmq/host';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 
 /** The pause as a part of the time for which a master has rejected sends. A brief rejection thus delays nothing. */
 const PAUSE_SHARE = 0.1;

@@ -1,6 +1,6 @@
 import { textOf, type Host } from '@batonmq/host';
 import { ResponseCode } from '@batonmq/remoting';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { MessageQueue } from '../consumer/message-queue';
 import { ClientError, responseCodeOf } from '../errors';
 import type { Delivery } from '../message/received';

@@ -1,7 +1,7 @@
 import { mastersOf } from '@batonmq/cluster-client';
 import type { Cancel } from '@batonmq/host';
 import { Requests, type ConsumerData } from '@batonmq/protocol';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { Session } from './session';
 
 /** The groups reported in a heartbeat. */

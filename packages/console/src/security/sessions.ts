@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import { refusal } from '../refusals';
 
 export const SESSION_LIMITS = { idleMs: 30 * 60_000, lifetimeMs: 12 * 3_600_000, perUser: 8, total: 64 };

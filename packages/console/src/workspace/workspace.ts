@@ -2,7 +2,7 @@ import { Admin, isDenied, type GroupConfig, type Topology } from '@batonmq/admin
 import type { GroupDetail } from '@batonmq/admin/internals';
 import type { Message, SendReceipt } from '@batonmq/client';
 import { silentLog } from '@batonmq/host';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { ClusterAccess } from '../options';
 import { Standing } from '../security/standing';
 import { Cached } from './cached';

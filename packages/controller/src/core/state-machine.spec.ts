@@ -106,8 +106,8 @@ const run = (commands: readonly Command[], machine = new ControllerStateMachine(
   responses: commands.map((item) => machine.apply(encodeCommand(item)).toString()),
 });
 
-test('replicas that apply the same commands have identical outcomes and state', () => {
-  fc.assert(
+test('replicas that apply the same commands have identical outcomes and state', async () => {
+  await fc.assert(
     fc.property(history, (commands) => {
       const one = run(commands);
       const other = run(commands);
@@ -117,8 +117,8 @@ test('replicas that apply the same commands have identical outcomes and state', 
   );
 });
 
-test('a replica restored from any snapshot stays identical', () => {
-  fc.assert(
+test('a replica restored from any snapshot stays identical', async () => {
+  await fc.assert(
     fc.property(history, fc.nat({ max: 40 }), (commands, cut) => {
       const whole = run(commands);
       const restored = new ControllerStateMachine();
@@ -184,10 +184,10 @@ function violations(
   return found;
 }
 
-test('epochs never decrease, the master is in its set, and only authorized changes apply', () => {
+test('epochs never decrease, the master is in its set, and only authorized changes apply', async () => {
   let elections = 0;
   let alterations = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(history, (commands) => {
       const machine = new ControllerStateMachine();
       for (const drawn of commands) {

@@ -1,6 +1,6 @@
 import { errorFields, type Fields, type FixedText, type Host, type Scope } from '@batonmq/host';
 import { shellWord } from '@batonmq/host/internals';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import { compareLogs } from '../core/compare-logs';
 import { MAX_LISTED } from '../core/election-record';
 import { planAdoption, type AdoptionPlan, type ReportedState, type UnregisteredBroker } from '../core/plan-adoption';

@@ -1,6 +1,6 @@
 import type { Cancel, Host, Scope } from '@batonmq/host';
 import type { Peer } from '@batonmq/remoting';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import { DEFAULT_HEARTBEAT_TIMEOUT_MS, LivenessTable, type BrokerKey, type Heartbeat } from '../core/liveness-table';
 import type { LiveView } from '../core/live-view';
 import { ConflictingHeartbeats, nameOf } from './conflicting-heartbeats';

@@ -1,5 +1,5 @@
 import type { Clock } from '@batonmq/host';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { Departure, DepartureReason } from '../core/departure';
 import type { BrokerKey, Heartbeat } from '../core/liveness-table';
 

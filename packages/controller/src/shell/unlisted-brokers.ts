@@ -1,7 +1,7 @@
 import type { Clock } from '@batonmq/host';
 import type { UnlistedBroker } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { Outcome } from '../core/decision';
 import type { ControllerStateMachine } from '../core/state-machine';
 import type { BrokerLiveness } from './broker-liveness';

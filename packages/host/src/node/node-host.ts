@@ -8,16 +8,19 @@ import { nodeCipher } from './cipher';
 import { nodeChecksums, nodeCompression, nodeMachine } from './machine';
 import { NodeNetwork } from './network';
 import { nodeLimits } from './node-limits';
+import { checkNodeVersion } from './node-version';
 import { nodeWatchdog } from './watchdog';
 
 /**
  * Creates a Host backed by Node.js and the real machine.
  * @param output default: level `info` and above to standard error
+ * @throws HostError OLD_NODE before Node.js 26
  * @example
  * const host = nodeHost(consoleLog('warn'));
  * host.files.replace('/var/lib/app/state.json', '{}');
  */
 export function nodeHost(output: Logger = consoleLog()): Host {
+  checkNodeVersion();
   const diagnostics = new Diagnostics(nodeClock);
   const log = diagnostics.watch(output);
   const limits = nodeLimits(log);

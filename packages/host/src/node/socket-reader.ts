@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream';
 
-/** Shared by all sockets. At least their high-water mark, which is 64 KiB since Node.js 22. */
+/** Shared by all sockets. At least their high-water mark, which is 64 KiB. */
 const PADDING = Buffer.alloc(64 << 10);
 
 /**

@@ -5,7 +5,7 @@ const { transformSync } = require('@swc/core');
 require.extensions['.ts'] = (module, file) => {
   const { code } = transformSync(readFileSync(file, 'utf8'), {
     filename: file,
-    jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
+    jsc: { parser: { syntax: 'typescript' }, target: 'esnext' },
     module: { type: 'commonjs' },
   });
   module._compile(code, file);

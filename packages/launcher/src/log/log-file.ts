@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { finished } from 'node:stream/promises';
 import type { DestinationStream } from 'pino';
-import { createStream, type Options, type RotatingFileStream } from 'rotating-file-stream';
+import { createStream, type OptionsWithRotate, type RotatingFileStream } from 'rotating-file-stream';
 import { textOf } from '@batonmq/host';
 
 /** The size and number of files that RocketMQ uses for broker.log. */
-const ROTATION: Options = { size: '128M', rotate: 20 };
+const ROTATION: OptionsWithRotate = { size: '128M', rotate: 20 };
 const MAX_BUFFERED_BYTES = 4 << 20;
 const REOPEN_AFTER_MS = 10_000;
 const CLOSE_TIMEOUT_MS = 2000;
@@ -43,8 +43,8 @@ export class LogFile implements DestinationStream {
 
   private open(): RotatingFileStream {
     const { directory, name } = this;
-    const nameOf = (index: number | Date): string =>
-      index ? join('otherdays', `${name}.${Number(index)}.log`) : `${name}.log`;
+    const nameOf = (index: number | null): string =>
+      index ? join('otherdays', `${name}.${index}.log`) : `${name}.log`;
     return createStream(nameOf, { ...this.rotation, path: directory }).on('error', (error) => {
       this.stream = undefined;
       this.reopenAtMs = Math.max(this.reopenAtMs, performance.now() + REOPEN_AFTER_MS);

@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import '@batonmq/host/require-node';
 import { ignoreClosedPipes } from '@batonmq/host/internals';
 import { Command, Option } from 'commander';
 import { version } from '../version';

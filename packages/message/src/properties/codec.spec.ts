@@ -23,12 +23,12 @@ describe('properties text (21.23)', () => {
     expect([...decodeProperties(text)]).toEqual(expected);
   });
 
-  it('finds one property as in the decoded Map, also in a malformed text', () => {
+  it('finds one property as in the decoded Map, also in a malformed text', async () => {
     const names = ['TAGS', 'TAGZ', 'KEYS', 'UNIQ_KEY', 'a'];
     const parts = fc.array(
       fc.constantFrom(...names, ...names.map((name) => `\u0002${name}\u0001`), '\u0001', '\u0002'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(parts, fc.constantFrom(...names), (texts, name) => {
         expect(decodedPropertyOf(texts.join(''), name)).toBe(decodeProperties(texts.join('')).get(name));
       }),
@@ -41,9 +41,9 @@ describe('properties text (21.23)', () => {
     expect([...decodeProperties(encodeProperties(pairs))]).toEqual(pairs);
   });
 
-  it('round-trips', () => {
+  it('round-trips', async () => {
     const word = fc.string({ minLength: 1 }).filter((text) => !text.includes('\u0001') && !text.includes('\u0002'));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.tuple(word, word), { selector: ([name]) => name }), (pairs) => {
         expect([...decodeProperties(encodeProperties(pairs))]).toEqual(pairs);
       }),

@@ -3,13 +3,13 @@ import { decodeProperties } from './codec';
 import { PropertyOffsets } from './offsets';
 
 describe('the properties that dispatch needs', () => {
-  it('are found in bytes by the same rules', () => {
+  it('are found in bytes by the same rules', async () => {
     const places = new PropertyOffsets();
     const pair = fc.tuple(
       fc.constantFrom('TAGS', 'KEYS', 'UNIQ_KEY', 'DELAY', 'X', ''),
       fc.constantFrom('', 'v', '3', 'abc'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pair), fc.boolean(), (pairs, last) => {
         let text = pairs.map(([key, value]) => `${key}\u0001${value}\u0002`).join('');
         if (!last) text = text.slice(0, -1);

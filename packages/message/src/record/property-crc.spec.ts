@@ -34,8 +34,8 @@ describe('the CRC of a record', () => {
     expect(verdict(record)).toBe(record.length);
   });
 
-  it('round-trips for any value', () => {
-    fc.assert(
+  it('round-trips for any value', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 0x7fff_ffff }), (crc) => {
         const bytes = Buffer.alloc(PROPERTY_CRC_BYTES + 3);
         writePropertyCrc(bytes, 3, crc);

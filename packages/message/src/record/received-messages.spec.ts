@@ -94,9 +94,9 @@ describe('stored messages (21.22)', () => {
     expect(decodeMessages(Buffer.concat([record(), bad, record()]))).toHaveLength(1);
   });
 
-  it('never throws, whatever is damaged', () => {
+  it('never throws, whatever is damaged', async () => {
     const good = record({ properties: 'a\u0001b\u0002', isV2: true });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 8, max: good.length - 1 }), fc.nat(255), fc.nat(255), (at, value, next) => {
         const bytes = Buffer.concat([good, good]);
         bytes[at] = value;
@@ -108,7 +108,7 @@ describe('stored messages (21.22)', () => {
   });
 });
 
-it('decodes a record alike, whatever topic and hosts the records before it have', () => {
+it('decodes a record alike, whatever topic and hosts the records before it have', async () => {
   const hostBytes = fc.constantFrom<4 | 16>(4, 16);
   const given = fc.record({
     topic: fc.constantFrom('T', 'U', 'TT', 'TU', 'é'),
@@ -116,7 +116,7 @@ it('decodes a record alike, whatever topic and hosts the records before it have'
     storeHostBytes: hostBytes,
   });
   const withAddress = fc.tuple(given, fc.nat(1)).map(([one, byte]) => record(one).fill(byte, 48, 49));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(withAddress), (records) => {
       expect(decodeMessages(Buffer.concat(records))).toEqual(records.flatMap(decodeMessages));
     }),

@@ -61,8 +61,8 @@ describe('the record of store-format.md 18.1', () => {
 describe('RecordHeader', () => {
   const hosts = fc.constantFrom('10.0.0.1', '2001:db8::5');
 
-  it('reads what RecordEncoder writes', () => {
-    fc.assert(
+  it('reads what RecordEncoder writes', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ minLength: 1, maxLength: 127 }).filter((topic) => Buffer.byteLength(topic) <= 127),
         hosts,
@@ -87,9 +87,9 @@ describe('RecordHeader', () => {
     expect(header.read(WORKED, 0, WORKED.length)).toBe(WORKED.length);
   });
 
-  it('never throws on arbitrary bytes', () => {
+  it('never throws on arbitrary bytes', async () => {
     const header = new RecordHeader();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(169), fc.nat(255)), { maxLength: 6 }), (changes) => {
         const bytes = Buffer.from(WORKED);
         for (const [at, value] of changes) bytes[at] = value;

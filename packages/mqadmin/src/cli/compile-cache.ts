@@ -1,4 +1,4 @@
-import * as modules from 'node:module';
+import { enableCompileCache } from 'node:module';
 
-/** Caches compiled code in the temporary directory to speed up later runs (Node.js 22.1 and newer). */
-(modules as { enableCompileCache?: () => unknown }).enableCompileCache?.();
+// Caches compiled code in the temporary directory to speed up later runs.
+enableCompileCache();

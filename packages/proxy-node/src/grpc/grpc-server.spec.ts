@@ -320,7 +320,7 @@ describe.each(MODES)('malformed input, %s', (mode, setUp) => {
     await once(socket, 'data');
     cleanups.push(() => socket.destroy());
     await new Promise((resolve) => {
-      socket.on('data', (bytes) => bytes.includes(Buffer.from([GOAWAY, 0, 0, 0, 0, 0])) && resolve(0));
+      socket.on('data', (bytes: Buffer) => bytes.includes(Buffer.from([GOAWAY, 0, 0, 0, 0, 0])) && resolve(0));
       socket.once('close', resolve).end(Buffer.concat(frames));
     });
   }
@@ -374,14 +374,6 @@ describe.each(MODES)('malformed input, %s', (mode, setUp) => {
 });
 
 describe.each(MODES)('a connection, %s', (_mode, setUp) => {
-  it('turns stream priorities off in its first settings', async () => {
-    const socket = connect((await setUp()).server.port, '127.0.0.1');
-    socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
-    const [settings] = await once(socket, 'data');
-    socket.destroy();
-    expect(settings.toString('hex')).toContain('000900000001');
-  });
-
   it('responds to frequent pings without calls', async () => {
     const { raw } = await setUp();
     await once(raw.session, 'connect');

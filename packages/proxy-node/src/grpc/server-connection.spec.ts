@@ -6,6 +6,9 @@ import { BufferBudget } from '@batonmq/remoting/internals';
 import { CallBatcher } from './call-batcher';
 import { ServerConnection } from './server-connection';
 
+/** The types of Node.js allow only web streams here. */
+const joined = (readable: PassThrough, writable: PassThrough) => Duplex.from({ readable, writable } as never);
+
 it('is charged for what closed calls have left in its socket, until that closes', async () => {
   const socket = new Duplex({ read() {}, write() {} });
   const deps = {
@@ -35,7 +38,7 @@ it.each([
   const up = new PassThrough();
   const down = new PassThrough();
   const charge = jest.fn();
-  const socket = Duplex.from({ readable: up, writable: down });
+  const socket = joined(up, down);
   const every = jest.fn().mockReturnValue(jest.fn());
   const timeShares = { charge, run: (_owner: unknown, task: () => void) => task() };
   const host = { ...nodeHost(silentLog), timers: { every, after: () => jest.fn() }, network: { timeShares } } as never;
@@ -49,7 +52,7 @@ it.each([
     budget: new BufferBudget(silentLimits(), 'memory.output', 8 << 20),
   };
   const connection = new ServerConnection(deps, socket);
-  const createConnection = () => Duplex.from({ readable: down, writable: up });
+  const createConnection = () => joined(down, up);
   const client = connect('http://proxy', { createConnection }).on('error', () => {});
   const call = (method: string) =>
     client.request({ ':method': method, 'content-type': 'application/grpc' }).on('error', () => {});

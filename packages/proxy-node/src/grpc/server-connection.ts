@@ -39,16 +39,12 @@ const WINDOW_BYTES = 1024 * 1024;
  */
 const MAX_HEADER_BYTES = 16_383;
 
-/** RFC 9218. In Node.js 20, a chain of thousands of dependent streams otherwise blocks the process for seconds. */
-const NO_RFC7540_PRIORITIES = 9;
-
 const SESSION_OPTIONS = {
   settings: {
     // Clients queue further calls.
     maxConcurrentStreams: 10_000,
     initialWindowSize: WINDOW_BYTES,
     maxHeaderListSize: MAX_HEADER_BYTES,
-    customSettings: { [NO_RFC7540_PRIORITIES]: 1 },
   },
   // In MB. `memory.grpc` applies instead: this limit would reject the calls that follow one large response.
   maxSessionMemory: 1_000_000,
@@ -266,13 +262,10 @@ export class ServerConnection implements CallOwner {
 /**
  * Replaces two methods that Node.js calls while nghttp2 is still parsing the input, for example on GOAWAY.
  *
- * - After `destroy`, several releases of 20, 22 and 24 abort the process at a later frame of that input
- *   (CVE-2026-27135,
+ * - After `destroy`, early releases of Node.js 26 abort the process at a later frame of that input (CVE-2026-27135,
  *   nodejs/node#64850). Deferring it lets the parser return first.
- * - After `close`, Node.js resets new streams from within the parser. In Node.js 20 that can free the stream being
- *   parsed,
- *   which corrupts the heap. So the session is never closed while it can receive, and `drain` takes the place of
- *   `close`.
+ * - After `close`, Node.js resets new streams from within the parser, which has corrupted the heap in some releases.
+ *   So the session is never closed while it can receive, and `drain` takes the place of `close`.
  */
 function guard(session: ServerHttp2Session, drain: () => void, onDestroy: () => void): ServerHttp2Session {
   const close = session.close.bind(session);

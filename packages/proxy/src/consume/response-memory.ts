@@ -1,6 +1,6 @@
 import type { Host } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import { userOf, type Call } from '../call';
 import type { PopParams } from './poppers';
 

@@ -2,7 +2,7 @@ import { declareLimit, type Clock } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
 import { ResponseCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { relayedRequest, type BackpressureRule } from '@batonmq/remoting/internals';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 
 const MIB = 1 << 20;
 /** The window of a group whose rate is not known yet. */

@@ -26,8 +26,8 @@ const appendOf: fc.Arbitrary<AppendRequest> = fc
   }));
 
 describe('encoded appends', () => {
-  it('round-trip, and do not alias the input buffer', () => {
-    fc.assert(
+  it('round-trip, and do not alias the input buffer', async () => {
+    await fc.assert(
       fc.property(appendOf, (append) => {
         const bytes = encodeBatch([append]);
         const decoded = decodeBatch(bytes);

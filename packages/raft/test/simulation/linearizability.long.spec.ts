@@ -34,7 +34,7 @@ function naively(operations: readonly Operation[], state = 0): boolean {
   });
 }
 
-it('agrees with brute force', () => {
+it('agrees with brute force', async () => {
   const operation = fc.record({
     kind: fc.constantFrom('swap' as const, 'read' as const),
     result: fc.integer({ min: 0, max: 5 }),
@@ -44,7 +44,7 @@ it('agrees with brute force', () => {
   });
   let yes = 0;
   let no = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { minLength: 1, maxLength: 6 }), (drawn) => {
       const operations = drawn.map(({ kind, result, call, lasts, unanswered }, i): Operation => {
         const response = kind === 'swap' && unanswered ? never : 2 * (call + lasts) + 1;

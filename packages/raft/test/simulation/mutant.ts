@@ -66,7 +66,7 @@ const compiledBefore = new Map<string, { readonly text: string; readonly code: s
 function compiled(path: string, text: string): string {
   const before = compiledBefore.get(path);
   if (before?.text === text) return before.code;
-  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
+  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ESNext };
   const code = ts.transpileModule(text, { compilerOptions }).outputText;
   compiledBefore.set(path, { text, code });
   return code;

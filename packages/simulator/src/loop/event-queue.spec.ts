@@ -2,9 +2,9 @@ import * as fc from 'fast-check';
 import { EventQueue, type SimEvent } from './event-queue';
 
 describe('EventQueue', () => {
-  it('orders events by time, then insertion, skipping cancelled ones', () => {
+  it('orders events by time, then insertion, skipping cancelled ones', async () => {
     const step = fc.record({ atMs: fc.integer({ min: 0, max: 20 }), action: fc.integer({ min: 0, max: 3 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
         const queue = new EventQueue();
         let naive: SimEvent[] = [];

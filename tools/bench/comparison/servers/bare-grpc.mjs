@@ -8,6 +8,8 @@ import {
   messagingDescriptor,
 } from '../../../../packages/proxy/dist/proto/messaging.gen.js';
 
+/** @typedef {import('node:http2').ServerHttp2Stream} Stream */
+
 /** A compression flag, and the length of the message. */
 const PREFIX_BYTES = 5;
 const types = protobuf.Root.fromJSON(messagingDescriptor);
@@ -45,7 +47,7 @@ function settings(frame) {
  */
 export function bareGrpcServer(append) {
   const { cert, key } = selfSigned();
-  return createSecureServer({ cert, key }).on('stream', (stream, { ':path': path }) => {
+  return createSecureServer({ cert, key }).on('stream', (/** @type {Stream} */ stream, { ':path': path }) => {
     stream.on('error', () => stream.destroy());
     stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true });
     stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': 0 }));

@@ -14,7 +14,7 @@ createServer({ noDelay: true }, (socket) => {
   const opaques = [];
   const heads = new Heads((head) => opaques.push(numberAt(head, OPAQUE)));
   socket.on('error', () => socket.destroy());
-  socket.on('data', (bytes) => {
+  socket.on('data', (/** @type {Buffer} */ bytes) => {
     writeSync(file, bytes);
     heads.take(bytes);
     const complete = opaques.splice(0, opaques.length - (heads.isInBody ? 1 : 0));

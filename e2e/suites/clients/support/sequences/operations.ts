@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** The logical offset at which a static topic continues on its second broker. */
 export const MOVED_OFFSET = 1000;

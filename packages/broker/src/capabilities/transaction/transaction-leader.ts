@@ -1,6 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import { HALF_TOPIC } from '@batonmq/message';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import { Countdown } from '../../state/countdown';
 import type { Leader, LeaderLog } from '../../state/state-machine';
 import { opMessage, type Half } from './half-message';

@@ -4,7 +4,7 @@ import { groupNameProblem } from '@batonmq/message';
 import type { ConsumerConnection } from '@batonmq/protocol';
 import type { Peer } from '@batonmq/remoting';
 import { retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 
 /** Three of a proxy's reports. */
 const KEEP_REPORT_MS = 60_000;

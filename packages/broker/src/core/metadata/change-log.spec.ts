@@ -3,14 +3,14 @@ import { ChangeLog } from './change-log';
 
 describe('ChangeLog', () => {
   // Followers sync in pages from their own positions while the table keeps changing.
-  it('syncs a copy from any position', () => {
+  it('syncs a copy from any position', async () => {
     const step = fc.record({
       keys: fc.array(fc.nat(40), { maxLength: 12 }),
       removes: fc.boolean(),
       follower: fc.nat(2),
       limit: fc.integer({ min: 1, max: 9 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const order = new ChangeLog();
         const table = new Map<string, number>();

@@ -29,7 +29,7 @@ import type { Host } from '@batonmq/host';
 import { copyString, sleep } from '@batonmq/host/internals';
 import type { JsonContent } from '@batonmq/remoting/internals';
 import { type DataVersion, nextVersion, NO_VERSION, toVersion, splitTopicGroup } from '@batonmq/message';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { Pages } from '../metadata/change-log';
 import { tableOf } from '../metadata/patch';
 import { KeyIndex } from './key-index';

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { KeyIndex } from './key-index';
 
 const letter = fc.constantFrom('a', 'b', 'c');
 
-it('has the keys that were added under a name and not deleted', () => {
-  fc.assert(
+it('has the keys that were added under a name and not deleted', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.constantFrom('add', 'delete'), letter, letter), { size: 'medium' }), (steps) => {
       const index = new KeyIndex();
       const model = { a: new Set(), b: new Set(), c: new Set() };

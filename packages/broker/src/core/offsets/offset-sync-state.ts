@@ -1,6 +1,6 @@
 import type { Random } from '@batonmq/host';
 import { ChurnSet } from '@batonmq/host/internals';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import { ChangeLog, type Pages } from '../metadata/change-log';
 
 /** The changes to a table since a token. */

@@ -1,6 +1,6 @@
 import type { Host } from '@batonmq/host';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 
 /** A reader can stop at any page, so the report that has waited longest makes room. */
 const MAX_UNFINISHED = 64;

@@ -1,6 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { QueueTrend } from '@batonmq/protocol';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { ClientRegistry } from '../clients/client-registry';
 import type { PopSubscriptions } from '../clients/pop-subscriptions';
 import type { SubscriptionGroups } from '../groups/subscription-groups';

@@ -1,6 +1,6 @@
 import type { Cancel, Host } from '@batonmq/host';
 import { copyString } from '@batonmq/host/internals';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { ConsumerLag } from '../offsets/consumer-lag';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets';
 import type { Queues } from '../read/queues';

@@ -2,7 +2,7 @@ import { parseAddress, type Clock, type RejectionSummary } from '@batonmq/host';
 import { MAX_REPORTED_REJECTIONS, copyString } from '@batonmq/host/internals';
 import { validNames } from '@batonmq/protocol';
 import type { Peer } from '@batonmq/remoting';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 
 /** Three of a proxy's reports. */
 const KEEP_MS = 15_000;

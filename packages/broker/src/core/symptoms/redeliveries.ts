@@ -1,7 +1,7 @@
 import type { Clock } from '@batonmq/host';
 import { Recurrence, copyString } from '@batonmq/host/internals';
 import { validNames, type RedeliveryReport } from '@batonmq/protocol';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import type { Traffic } from '../traffic/traffic';
 
 /** A message that fails once or twice is an ordinary retry. */

@@ -1,5 +1,5 @@
 import type { Random } from '@batonmq/host';
-import { LRUCache } from 'lru-cache';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import { ChangeLog } from '../metadata/change-log';
 
 const MAX_STATES = 1000;

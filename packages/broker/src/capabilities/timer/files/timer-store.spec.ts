@@ -96,13 +96,13 @@ it('counts pending messages per topic and deletes the files of expired ones', as
   expect(disk.boot().stat(`/s/timerlog/${'0'.repeat(20)}`)).toBeUndefined();
 });
 
-it('has the same pending messages whether it followed the log, was restored, or was rebuilt from the last progress', () => {
+it('has the same pending messages whether it followed the log, was restored, or was rebuilt from the last progress', async () => {
   const event = fc.record({
     kind: fc.constantFrom('message', 'marker', 'part', 'whole'),
     slot: fc.nat(4),
     lag: fc.nat(3),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 40 }), (events) => {
       const disk = new MemoryDisk();
       const followed = open(disk);

@@ -1,7 +1,5 @@
 // Which lint rules apply to which files. If two overrides set the same rule for a file, the later one replaces the
 // options of the earlier one.
-// oxlint finds only JSON and TypeScript configurations by itself. The former cannot share options between overrides,
-// and Node.js 20 cannot load the latter, so tools/lint/lint.mjs passes this file with `--config`.
 import { defineConfig } from 'oxlint';
 import { generalRules } from './tools/lint/config/general.mjs';
 import { hostOnlyProperties, hostOnlyRules } from './tools/lint/config/host-only.mjs';

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { Replica } from '@batonmq/broker-ha';
 import { consoleLog, nodeHost, textOf } from '@batonmq/host';
-import { LineLog } from './line-log.js';
+import { LineLog } from './line-log.ts';
 
 const [directory = 'data/journal', port = '7000', httpPort = '8000', controllerAddr = '127.0.0.1:9878'] =
   process.argv.slice(2);

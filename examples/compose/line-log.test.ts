@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { replicaLogConformance, type ReplicaLogFixture } from '@batonmq/broker-ha/conformance';
 import { World, type SimMachine } from '@batonmq/simulator';
-import { LineLog } from './line-log.js';
+import { LineLog } from './line-log.ts';
 
 const world = new World({ seed: 1 });
 let machines = 0;

@@ -4,6 +4,8 @@ import type { Host, OpenFile } from '@batonmq/host';
 /** A file with one JSON value on each line. */
 export class LineLog implements ReplicaLog {
   readonly fileSize = Number.MAX_SAFE_INTEGER;
+  private readonly host: Host;
+  private readonly directory: string;
   private readonly file: OpenFile;
   private readonly listeners = new Set<(end: number) => void>();
   /** The offset 0, and the end of each whole line. */
@@ -13,10 +15,9 @@ export class LineLog implements ReplicaLog {
   private mayHaveLostTail = true;
   private error: Error | undefined;
 
-  constructor(
-    private readonly host: Host,
-    private readonly directory: string,
-  ) {
+  constructor(host: Host, directory: string) {
+    this.host = host;
+    this.directory = directory;
     host.files.makeDirs(directory);
     this.file = host.files.open(`${directory}/lines`, 'create');
     this.findLines();

@@ -1,6 +1,6 @@
 // Argument: the name servers.
 import { Consumer, json } from '@batonmq/client';
-import { inTransaction, pool } from './database.js';
+import { inTransaction, pool } from './database.ts';
 
 const [nameServers = '127.0.0.1:9876'] = process.argv.slice(2);
 const group = 'billing';

@@ -1,6 +1,6 @@
 // Arguments: a customer and an item.
-import { inTransaction, pool } from './database.js';
-import { enqueue } from './enqueue.js';
+import { inTransaction, pool } from './database.ts';
+import { enqueue } from './enqueue.ts';
 
 const [customer = 'customer-7', item = 'a book'] = process.argv.slice(2);
 await inTransaction(async (transaction) => {

@@ -1,7 +1,7 @@
 // Argument: the name servers.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Producer } from '@batonmq/client';
-import { pool } from './database.js';
+import { pool } from './database.ts';
 
 const POLL_MS = 100;
 const KEYS_AT_ONCE = 100;

@@ -4,21 +4,16 @@ import { join } from 'node:path';
 import { Producer, PullConsumer } from '@batonmq/client';
 import { TIMEOUT_FACTOR, eventually } from '../../harness/deadline';
 import { freePorts } from '../../harness/free-ports';
-import { removeTemporaryDirectory, temporaryDirectory } from '../../harness/paths';
+import { E2E_ROOT, removeTemporaryDirectory, temporaryDirectory } from '../../harness/paths';
 import { TestProcess } from '../../harness/test-process';
 import { interopSuite } from '../../harness/jest/interop-suite';
-import { buildExamples } from './build-examples';
 
 const LIMIT_MS = 60_000;
 
 interopSuite('the guide to composing a deployment', [], () => {
   const running: TestProcess[] = [];
-  let built: string;
   let directory: string;
 
-  beforeAll(() => {
-    built = buildExamples('compose');
-  });
   beforeEach(async () => {
     directory = await temporaryDirectory('compose');
   });
@@ -28,7 +23,7 @@ interopSuite('the guide to composing a deployment', [], () => {
   });
 
   function run(name: string, args: readonly (string | number)[], env = process.env): TestProcess {
-    const command = [process.execPath, join(built, `${name}.mjs`), ...args.map(String)];
+    const command = [process.execPath, join(E2E_ROOT, '../examples/compose', `${name}.ts`), ...args.map(String)];
     const started = new TestProcess(command, { cwd: directory, env });
     running.push(started);
     return started;

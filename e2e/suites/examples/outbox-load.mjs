@@ -1,5 +1,5 @@
 // Places orders with examples/outbox until it is killed. Its transactions overlap, commit in another order than they
-// began, and sometimes roll back. outbox.e2e.ts bundles it.
+// began, and sometimes roll back.
 import { randomInt, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inTransaction } from '../../../examples/outbox/database.ts';

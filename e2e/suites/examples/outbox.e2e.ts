@@ -12,8 +12,10 @@ import { openCluster } from '../../harness/open-cluster';
 import { E2E_ROOT, removeTemporaryDirectory, temporaryDirectory } from '../../harness/paths';
 import { TestProcess } from '../../harness/test-process';
 import { interopSuite } from '../../harness/jest/interop-suite';
-import { buildExamples } from './build-examples';
 import { PostgresServer } from './postgres-server';
+
+const EXAMPLE = join(E2E_ROOT, '../examples/outbox');
+const LOAD = join(__dirname, 'outbox-load.mjs');
 
 // The example is outside this TypeScript project, so it cannot be imported.
 const { enqueue } = jest.requireActual<{
@@ -48,16 +50,17 @@ function itemsByCustomer(orders: readonly Order[]): Record<string, string[]> {
 interopSuite('the outbox', ['postgres'], () => {
   const running: TestProcess[] = [];
   const clients: Client[] = [];
-  let built: string;
   let directory: string;
   let postgres: PostgresServer;
   let cluster: Cluster;
   let admin: Admin;
   let billing: TestProcess;
 
+  /** @param name of a program of the example, or `LOAD` */
   function start(name: string, ...args: string[]): TestProcess {
+    const program = name === LOAD ? LOAD : join(EXAMPLE, `${name}.ts`);
     const env = { ...process.env, ...postgres.variables };
-    return new TestProcess([process.execPath, join(built, `${name}.mjs`), ...args], { env });
+    return new TestProcess([process.execPath, program, ...args], { env });
   }
 
   /** Starts a program that is killed after the test. */
@@ -70,7 +73,6 @@ interopSuite('the outbox', ['postgres'], () => {
   const startRelay = (): TestProcess => run('relay', cluster.namesrvAddress);
 
   beforeAll(async () => {
-    built = buildExamples('outbox', join(__dirname, 'outbox-load.mjs'));
     postgres = await PostgresServer.create();
     await postgres.start();
     await postgres.query(read('examples/outbox/schema.sql'));
@@ -203,10 +205,13 @@ interopSuite('the outbox', ['postgres'], () => {
   });
 
   it('reports no commit for a transaction that has caught the error of a statement', async () => {
-    const program = `import { inTransaction } from './database.mjs';
+    const program = `import { inTransaction } from './database.ts';
       await inTransaction((transaction) => transaction.query('SELECT 1 / 0').catch(() => {}));`;
     const env = { ...process.env, ...postgres.variables };
-    const application = new TestProcess([process.execPath, '--input-type=module', '-e', program], { env, cwd: built });
+    const application = new TestProcess([process.execPath, '--input-type=module', '-e', program], {
+      env,
+      cwd: EXAMPLE,
+    });
     expect(await application.closed).toBe(1);
     expect(application.output).toContain('the transaction was rolled back');
   });
@@ -241,7 +246,7 @@ interopSuite('the outbox', ['postgres'], () => {
   });
 
   it('delivers every committed order in sequence, and no other, while each part is killed under load', async () => {
-    let application = run('outbox-load');
+    let application = run(LOAD);
     const relays = [startRelay(), startRelay()];
     async function progress(): Promise<void> {
       const before = await count('invoices');
@@ -250,7 +255,7 @@ interopSuite('the outbox', ['postgres'], () => {
 
     await progress();
     await application.kill();
-    application = run('outbox-load');
+    application = run(LOAD);
     await progress();
 
     await relays.shift()?.kill();

@@ -28,17 +28,35 @@ function emptyProject(name, env = process.env) {
   return { cwd, options, sh: (script) => run('sh', ['-ec', script], options) };
 }
 
-/** Checks the types of the page's program, and runs it. */
+/** Uses the entry points that the page's program does not. */
+const CLUSTER_PROGRAM = `
+  import { Admin } from 'batonmq/admin';
+  import { startCluster } from 'batonmq/testing';
+
+  const cluster = await startCluster({ brokers: 2 });
+  const admin = new Admin({ nameServers: cluster.nameServers });
+  console.log(String((await admin.brokers.find()).length > 0));
+  await admin.stop();
+  await cluster.stop();
+`;
+
+/** Checks the types of the page's program and of the one above, and runs them. */
 async function checkProgram({ cwd, sh }, add) {
   const program = blockWith(/batonmq\/client/);
   writeFileSync(join(cwd, 'hello.mjs'), program);
   assert.equal(await sh('node hello.mjs'), 'hello\n');
+  writeFileSync(join(cwd, 'cluster.mjs'), CLUSTER_PROGRAM);
+  assert.equal(await sh('node cluster.mjs'), 'true\n');
 
   const { devDependencies } = readJson(ROOT, 'package.json');
   await sh(`${add} typescript@${devDependencies.typescript} '@types/node@${devDependencies['@types/node']}'`);
   // Missing types would be `any`, which this line would not notice without the directive.
   writeFileSync(join(cwd, 'hello.mts'), `${program}\n// @ts-expect-error\nawait producer.send({ topic: 1 });\n`);
-  await sh('node node_modules/typescript/bin/tsc --strict --noEmit --module nodenext --types node hello.mts');
+  const wrongCalls = ['admin.unknown();', 'cluster.unknown();'].map((call) => `// @ts-expect-error\n${call}\n`);
+  writeFileSync(join(cwd, 'cluster.mts'), CLUSTER_PROGRAM + wrongCalls.join(''));
+  await sh(
+    'node node_modules/typescript/bin/tsc --strict --noEmit --module nodenext --types node hello.mts cluster.mts',
+  );
 }
 
 /** Starts a name server and a supervised broker by their commands, and sends with mqadmin. */
@@ -96,7 +114,7 @@ test('npx runs the demo, and suggests no command that fetches a package by name'
   assert.doesNotMatch(output, /npx batonmq/);
 });
 
-test('npm installs every command, the servers and the client', async () => {
+test('npm installs every command, the servers and the libraries', async () => {
   const project = emptyProject('npm');
   await project.sh(blockWith(/^npm install "\$BATONMQ_URL"/m));
   const commands = publicPackages().flatMap(({ manifest }) => Object.keys(manifest.bin ?? {}));

@@ -48,7 +48,7 @@ const boundaryOptions = (more) => ({
     { sourceTag: 'type:broker-app', onlyDependOnLibsWithTags: [...libraries, 'app:mqbroker', ...more] },
     {
       sourceTag: 'type:cluster-app',
-      onlyDependOnLibsWithTags: [...libraries, 'type:app', 'type:broker-app', ...more],
+      onlyDependOnLibsWithTags: [...libraries, 'type:app', 'type:broker-app', 'world:testing', ...more],
     },
     { sourceTag: 'type:testkit', onlyDependOnLibsWithTags: ['type:ground'] },
     { sourceTag: 'type:world', onlyDependOnLibsWithTags: ['*'] },

@@ -1,0 +1,2 @@
+// The test clusters under a name that an installation from git can offer too.
+export * from '@batonmq/testing';

@@ -1,6 +1,6 @@
 import { FakeConnection, FakeHost, KIB, MIB, stateOf } from '../test/fakes';
 import { BufferBudget } from './buffer-budget';
-import { FLAG_ONEWAY } from './command';
+import { FLAG_ONEWAY, FLAG_RESPONSE } from './command';
 import type { PeerOptions } from './peer';
 import { RemotingPeer } from './remoting-peer';
 import { Pool } from './pool';
@@ -42,6 +42,19 @@ describe('a call', () => {
 
     expect(await first()).toBe('REQUEST_TIMEOUT');
     expect(await second()).toBe('pending');
+  });
+
+  it.each([
+    ['authorization context is empty.', ResponseCode.REQUEST_CODE_NOT_SUPPORTED],
+    ['User:ann has no permission to access Topic:orders', ResponseCode.NO_PERMISSION],
+  ])('that RocketMQ denies with "%s" gets code %d', async (remark, code) => {
+    const { connection, peer } = setUp();
+    const response = peer.invoke({ code: OTHER }, TIMEOUT_MS);
+
+    const { opaque } = connection.sent[0]!;
+    connection.deliver({ code: ResponseCode.NO_PERMISSION, remark, opaque, flag: FLAG_RESPONSE });
+
+    expect(await response).toMatchObject({ code, remark, extFields: {} });
   });
 
   it('frees its timer when it cannot be encoded', async () => {

@@ -3,6 +3,7 @@ import { InFlight } from '@batonmq/host/internals';
 import type { RemotingCommand } from './command';
 import type { PeerOptions } from './peer';
 import { ResponseCode } from './response-code';
+import { withUnknownAsUnsupported } from './unknown-requests';
 
 /** The caller of one request. Exactly one of the three functions is called. */
 export interface Caller {
@@ -70,7 +71,7 @@ export class PendingCalls {
       this.servedPlace = call.place;
       this.servedMs = receivedMs;
     }
-    call.caller.resolve(response);
+    call.caller.resolve(withUnknownAsUnsupported(response));
   }
 
   reject(opaque: number, error: Error): void {

@@ -6,16 +6,16 @@ import { mustRun } from './run-command';
 
 /** A folder of e2e/programs/java with a pom.xml: one set of artifacts in one version. */
 export type JavaArtifacts =
-  | 'client-5.5.0'
+  | 'client-5.5.1'
   | 'client-5.4.0'
   | 'client-4.9.8'
   | 'client-4.9.7'
-  | 'server-5.5.0'
+  | 'server-5.5.1'
   | 'server-5.4.0'
   | 'server-4.9.7'
   | 'grpc-client-5.0.7'
-  | 'grpc-client-5.2.0'
-  | 'proxy-5.5.0'
+  | 'grpc-client-5.2.2'
+  | 'proxy-5.5.1'
   | 'kafka-4.4.0'
   | 'spring-boot-starter-2.3.6'
   | 'spring-cloud-stream-2023.0.3.3'
@@ -58,6 +58,7 @@ export type JavaProgram =
 const MAVEN_LIMIT_MS = 480_000;
 const JAVAC_LIMIT_MS = 120_000;
 const JAVA = join(E2E_ROOT, 'programs/java');
+const PARENT_POM = join(JAVA, 'pom.xml');
 const BENCHMARKS = join(E2E_ROOT, '..', 'tools', 'bench', 'java');
 const PACKAGE = join('batonmq', 'e2e');
 /** Source files shared by all programs. */
@@ -74,12 +75,14 @@ export function javaClassPath(artifacts: JavaArtifacts): Promise<string> {
 
 async function resolveClassPath(artifacts: JavaArtifacts): Promise<string> {
   const pom = join(E2E_ROOT, 'programs/java', artifacts, 'pom.xml');
-  const file = join(cacheDirectory('java'), `${artifacts}-${fingerprint([pom])}.classpath`);
+  const file = join(cacheDirectory('java'), `${artifacts}-${fingerprint([PARENT_POM, pom])}.classpath`);
   const known = existsSync(file) ? readFileSync(file, 'utf8').trim() : '';
   if (known !== '' && known.split(delimiter).every((jar) => existsSync(jar))) return known;
   const fresh = `${file}.${process.pid}`;
   const goal = ['dependency:build-classpath', '-Dmdep.includeScope=runtime', `-Dmdep.outputFile=${fresh}`];
-  await mustRun('mvn', ['-q', '-B', '-f', pom, ...goal], { limitMs: MAVEN_LIMIT_MS });
+  // The phase `validate` checks the versions of Maven and Java. The programs run on the PATH's Java, so Maven does too.
+  const env = { ...process.env, JAVA_HOME: undefined };
+  await mustRun('mvn', ['-q', '-B', '-f', pom, 'validate', ...goal], { env, limitMs: MAVEN_LIMIT_MS });
   renameSync(fresh, file);
   return readFileSync(file, 'utf8').trim();
 }

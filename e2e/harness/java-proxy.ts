@@ -7,7 +7,7 @@ import { JavaServer } from './java-server';
 
 const START_LIMIT_MS = 180_000;
 
-/** RocketMQ's proxy 5.5.0, in cluster or local mode. */
+/** RocketMQ's proxy 5.5.1, in cluster or local mode. */
 export class JavaProxy {
   private constructor(
     private readonly server: JavaServer,
@@ -34,7 +34,7 @@ export class JavaProxy {
     const server = new JavaServer({
       name: 'Java proxy',
       kind: 'proxy',
-      classPath: await javaClassPath('proxy-5.5.0'),
+      classPath: await javaClassPath('proxy-5.5.1'),
       directory,
       properties: {
         namesrvAddr,

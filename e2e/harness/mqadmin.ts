@@ -15,7 +15,7 @@ export class MqAdmin {
     private readonly directory: string,
   ) {}
 
-  static async in(directory: string, release: 'server-5.4.0' | 'server-5.5.0' = 'server-5.4.0'): Promise<MqAdmin> {
+  static async in(directory: string, release: 'server-5.4.0' | 'server-5.5.1' = 'server-5.4.0'): Promise<MqAdmin> {
     mkdirSync(directory, { recursive: true });
     return new MqAdmin(await javaClassPath(release), directory);
   }

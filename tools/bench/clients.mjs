@@ -158,7 +158,7 @@ async function benchClients(args) {
   await withTemporaryDirectory('bench-clients', async (directory) => {
     const logs = join(directory, 'client');
     mkdirSync(logs);
-    const java = await javaProgram('client-5.5.0', logs, ['-Xms512m', '-Xmx512m']);
+    const java = await javaProgram('client-5.5.1', logs, ['-Xms512m', '-Xmx512m']);
     const cluster = new LocalCluster({
       directory: join(directory, 'cluster'),
       brokers: 1,

@@ -1,4 +1,4 @@
-// Measures BatonMQ and RocketMQ 5.5.0 on one large store that is not in the page cache, with 1 ms added to each read
+// Measures BatonMQ and RocketMQ 5.5.1 on one large store that is not in the page cache, with 1 ms added to each read
 // from the disk. It needs Linux, gcc, a JDK, Maven, a build, and three times the store's size in the temporary
 // directory.
 //
@@ -45,7 +45,7 @@ const isPublished = options.gib === undefined && !options['without-java'];
 const gib = Number(options.gib ?? PUBLISHED_GIB);
 const storeBytes = gib * GIB;
 const fileBytes = storeBytes >= 4 * GIB ? GIB : GIB / 16;
-const classPath = options['without-java'] ? undefined : await javaClassPath('server-5.5.0');
+const classPath = options['without-java'] ? undefined : await javaClassPath('server-5.5.1');
 const directory = mkdtempSync(join(tmpdir(), 'large-store-'));
 const root = join(directory, 'store');
 const slowDisk = slowDiskLibrary(directory);

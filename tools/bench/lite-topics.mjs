@@ -14,7 +14,7 @@ import { LiteTopicBench } from './lite-topics/measure.mjs';
 import { plot, tables } from './lite-topics/report.mjs';
 import { sideOf } from './sides.mjs';
 
-const SIDES = { batonmq: 'BatonMQ', java: 'RocketMQ 5.5.0 with RocksDB' };
+const SIDES = { batonmq: 'BatonMQ', java: 'RocketMQ 5.5.1 with RocksDB' };
 const RESULTS = 'lite-topics/results.json';
 const PAGE = '../../docs/evaluation/benchmarks.md';
 const GENERATED = /(?<=<!-- lite-topics -->\n)[^]*(?=<!-- \/lite-topics -->)/;
@@ -52,7 +52,7 @@ for (const name of sides) {
       const row = await bench.measureAt(count);
       rows.push(Object.fromEntries(Object.entries(row).map(([key, value]) => [key, Math.round(10 * value) / 10])));
       process.stderr.write(`${name} ${JSON.stringify(rows.at(-1))}\n`);
-      await writeFormatted(RESULTS, JSON.stringify({ ...readResults(), [name]: rows }));
+      await writeFormatted(RESULTS, JSON.stringify({ ...readResults(), [name]: { title: SIDES[name], rows } }));
     }
     await bench.close();
   } finally {
@@ -60,10 +60,10 @@ for (const name of sides) {
   }
 }
 
+// A saved title names the version that was measured.
 const saved = readResults();
-const results = Object.fromEntries(
-  Object.entries(SIDES).flatMap(([name, title]) => (name in saved ? [[title, saved[name]]] : [])),
-);
+const measured = Object.keys(SIDES).flatMap((name) => saved[name] ?? []);
+const results = Object.fromEntries(measured.map(({ title, rows }) => [title, rows]));
 if (!GENERATED.test(read(PAGE))) {
   throw new Error('docs/evaluation/benchmarks.md lacks the markers of the generated tables');
 }

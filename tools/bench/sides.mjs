@@ -62,7 +62,7 @@ class Side {
 }
 
 /**
- * @param what undefined for the working tree as it is built, `java` for RocketMQ 5.5.0, or a commit
+ * @param what undefined for the working tree as it is built, `java` for RocketMQ 5.5.1, or a commit
  * @returns a function that opens a side whose files lie in a directory
  */
 export function sideOf(what, say) {
@@ -74,10 +74,10 @@ export function sideOf(what, say) {
     const { JavaCluster } = require(join(ROOT, 'e2e/dist/java-cluster.js'));
     class Newest extends JavaCluster {
       constructor(options) {
-        super({ ...options, artifacts: 'server-5.5.0' });
+        super({ ...options, artifacts: 'server-5.5.1' });
       }
     }
-    return (directory) => new Side('RocketMQ 5.5.0', Newest, directory, LONG_TIMEOUTS);
+    return (directory) => new Side('RocketMQ 5.5.1', Newest, directory, LONG_TIMEOUTS);
   }
   const { sha, directory: build } = builtOf(what, say);
   const { LocalCluster } = require(join(build, 'packages/batonmq/dist/index.js'));

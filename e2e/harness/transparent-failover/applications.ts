@@ -52,7 +52,7 @@ const SHORT_TIMEOUTS = [
 ] as const;
 
 const oncePerSecond: Start = (directory, args, onEvent) =>
-  java('client-5.5.0')(directory, [...args, 'threads=1', 'intervalMs=1000'], onEvent);
+  java('client-5.5.1')(directory, [...args, 'threads=1', 'intervalMs=1000'], onEvent);
 
 const go: Start = async (directory, args, onEvent) =>
   new LineProgram({
@@ -66,11 +66,11 @@ const go: Start = async (directory, args, onEvent) =>
 
 /** Unmodified clients, by the name that the command line takes. */
 export const clients: Readonly<Record<string, { readonly title: string; readonly start: Start }>> = {
-  'java-5': { title: 'Java 5.5.0', start: java('client-5.5.0') },
-  'java-5-slow': { title: 'Java 5.5.0, 1 send/s', start: oncePerSecond },
+  'java-5': { title: 'Java 5.5.1', start: java('client-5.5.1') },
+  'java-5-slow': { title: 'Java 5.5.1, 1 send/s', start: oncePerSecond },
   'java-4': { title: 'Java 4.9.7', start: java('client-4.9.7') },
   go: { title: 'Go v2', start: go },
-  'java-5-set': { title: 'Java 5.5.0, short timeouts', start: java('client-5.5.0', ...SHORT_TIMEOUTS) },
+  'java-5-set': { title: 'Java 5.5.1, short timeouts', start: java('client-5.5.1', ...SHORT_TIMEOUTS) },
 };
 
 /** With all settings at their defaults. */

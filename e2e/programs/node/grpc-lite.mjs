@@ -1,5 +1,5 @@
 // Runs commands from standard input with the official 5.x client for Node.js. Commands and events: as
-// java/grpc-client-5.2.0/batonmq/e2e/GrpcLite.java.
+// java/grpc-client-5.2.2/batonmq/e2e/GrpcLite.java.
 import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 

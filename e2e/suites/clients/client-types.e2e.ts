@@ -50,7 +50,7 @@ interface Client {
   readonly failover: boolean;
   start(home: string): Promise<Start>;
 }
-const java = (version: '5.5.0' | '4.9.7', kinds: readonly Kind[]): Client => ({
+const java = (version: '5.5.1' | '4.9.7', kinds: readonly Kind[]): Client => ({
   name: `Java client ${version}`,
   needs: ['jdk', 'maven'],
   kinds,
@@ -71,7 +71,7 @@ const go = (name: string, kinds: readonly Kind[], failover: boolean): Client => 
   },
 });
 const CLIENTS: readonly Client[] = [
-  java('5.5.0', ALL),
+  java('5.5.1', ALL),
   java(
     '4.9.7',
     ALL.filter((kind) => kind !== 'POPPED'),

@@ -14,7 +14,7 @@ import { steps } from './support/differential/steps';
 import { removeTemporaryDirectory, temporaryDirectory } from '../../harness/paths';
 import { interopSuite } from '../../harness/jest/interop-suite';
 
-interopSuite('every request, sent to RocketMQ 5.5.0 and to BatonMQ', ['jdk', 'maven'], () => {
+interopSuite('every request, sent to RocketMQ 5.5.1 and to BatonMQ', ['jdk', 'maven'], () => {
   let directory: string;
   let java: Recording;
   let ours: Recording;

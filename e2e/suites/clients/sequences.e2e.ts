@@ -38,7 +38,7 @@ const EDGE_STATES = [
   'topic grpcReceive OK',
 ];
 
-interopSuite('random sequences of requests, sent to RocketMQ 5.5.0 and to BatonMQ', ['jdk', 'maven'], () => {
+interopSuite('random sequences of requests, sent to RocketMQ 5.5.1 and to BatonMQ', ['jdk', 'maven'], () => {
   const stops: (() => Promise<void>)[] = [];
   let comparison: Comparison;
 

@@ -6,7 +6,7 @@ import { E2E_ROOT, withTemporaryDirectory } from '../../harness/paths';
 import { interopSuite } from '../../harness/jest/interop-suite';
 
 interopSuite(
-  "RocketMQ 5.5.0's keys, codes, header fields, reserved names and mqadmin options",
+  "RocketMQ 5.5.1's keys, codes, header fields, reserved names and mqadmin options",
   ['jdk', 'maven'],
   () => {
     let differences: string[];

@@ -238,9 +238,9 @@ it.each<[string, () => Promise<ServerProcess>, RegExp]>([
   expect(rejected.output).not.toContain('container boot success');
 });
 
-interopSuite("RocketMQ's mqadmin 5.5.0", ['jdk', 'maven'], () => {
+interopSuite("RocketMQ's mqadmin 5.5.1", ['jdk', 'maven'], () => {
   it('adds and removes a broker, and reads the configuration of the container', async () => {
-    const tool = await MqAdmin.in(join(directory, 'mqadmin'), 'server-5.5.0');
+    const tool = await MqAdmin.in(join(directory, 'mqadmin'), 'server-5.5.1');
     const c = await brokerFile('broker-j', { enableControllerMode: false });
     expect(await tool.run('addBroker', '-c', second.address, '-b', c.file)).toContain('success');
     await isMaster(c);

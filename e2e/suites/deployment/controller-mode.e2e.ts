@@ -55,7 +55,7 @@ interopSuite('upgrades to controller mode', ['namespaces', 'jdk', 'maven'], () =
     await current().run(
       machine,
       `{ grep -E '^(broker|namesrv|store|auth|inner)' broker.conf; printf '%s\\n' ${keys}; } >old.conf
-      export ROCKETMQ_HOME=$PWD CLASSPATH='${await javaClassPath('server-5.5.0')}'
+      export ROCKETMQ_HOME=$PWD CLASSPATH='${await javaClassPath('server-5.5.1')}'
       java ${javaFlags('$PWD', '512m').join(' ')} org.apache.rocketmq.broker.BrokerStartup -c old.conf >old.out 2>&1 &`,
     );
   }

@@ -73,7 +73,7 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
     // Maven has RocketMQ's classes, but not its start script.
     const java = join(directory, 'java');
     const command = `java ${javaFlags(java, '512m').join(' ')} org.apache.rocketmq.broker.BrokerStartup "$@"`;
-    const script = `#!/bin/sh\nROCKETMQ_HOME='${java}' CLASSPATH='${await javaClassPath('server-5.5.0')}' ${command}\n`;
+    const script = `#!/bin/sh\nROCKETMQ_HOME='${java}' CLASSPATH='${await javaClassPath('server-5.5.1')}' ${command}\n`;
     mkdirSync(join(java, 'bin'), { recursive: true });
     writeFileSync(join(java, 'bin/mqbroker'), script, { mode: 0o755 });
   });

@@ -37,7 +37,7 @@ interopSuite('failures under low traffic', ['jdk', 'maven'], () => {
     await cluster.createTopic(IDLE.topic, QUEUES);
     const nameServers = cluster.namesrvAddress;
     const received: number[] = [];
-    const start = await javaProgram('client-5.5.0', directory);
+    const start = await javaProgram('client-5.5.1', directory);
     const consumer = start('Consumer', { ...IDLE, namesrv: nameServers }, ({ event, n }) => {
       if (event === 'consumed') received.push(Number(n));
     });

@@ -17,7 +17,7 @@ it('the settings in the guide are those of the program', () => {
 });
 
 interopSuite('a direct Java client with the settings of the guide', ['jdk', 'maven'], () => {
-  it.each(['client-5.5.0', 'client-4.9.8'] as const)('%s resumes soon after its master freezes', (name) =>
+  it.each(['client-5.5.1', 'client-4.9.8'] as const)('%s resumes soon after its master freezes', (name) =>
     withTemporaryDirectory('tuned-client', async (directory) => {
       const flags = [...javaFlags(directory), ...(guide.match(/-Dcom\.rocketmq\S+/g) ?? [])];
       const java = [...flags, '-cp', await compiledPrograms(name), 'batonmq.e2e.TunedClient'];

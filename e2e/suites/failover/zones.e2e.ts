@@ -14,8 +14,8 @@ const LIMIT_MS = 15_000;
 const CUT_MS = 15_000;
 const KINDS = { ordinary: 'NORMAL', ordered: 'FIFO', transactional: 'TRANSACTION' };
 const CLIENTS = [
-  { name: 'remoting', artifacts: 'client-5.5.0', program: 'RemotingStreams' },
-  { name: 'gRPC', artifacts: 'grpc-client-5.2.0', program: 'GrpcStreams' },
+  { name: 'remoting', artifacts: 'client-5.5.1', program: 'RemotingStreams' },
+  { name: 'gRPC', artifacts: 'grpc-client-5.2.2', program: 'GrpcStreams' },
 ] as const;
 
 interopSuite('three zones behind HAProxy', ['namespaces', 'python', 'haproxy', 'jdk', 'maven'], () => {

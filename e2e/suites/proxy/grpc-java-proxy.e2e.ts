@@ -13,7 +13,7 @@ const MESSAGES = 100;
 /** Every fourth message is transactional. */
 const TRANSACTION = 3;
 
-interopSuite("RocketMQ's own proxy 5.5.0 in front of our brokers", ['jdk', 'maven'], () => {
+interopSuite("RocketMQ's own proxy 5.5.1 in front of our brokers", ['jdk', 'maven'], () => {
   const java = grpcClients.find(({ language }) => language === 'Java') as GrpcClient;
   let directory: string;
   let cluster: LocalCluster;

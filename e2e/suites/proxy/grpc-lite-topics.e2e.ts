@@ -16,7 +16,7 @@ const KEYS = { allAckInSyncStateSet: 'true', minLiteTTl: '1000', liteTtlCheckInt
 type Start = (directory: string, args: { endpoint: string }, onEvent: OnEvent) => Promise<LineProgram>;
 const node: Start = async (directory, args, onEvent) => nodeProgram('grpc-lite', directory, args, onEvent);
 const java: Start = async (directory, args, onEvent) =>
-  (await javaProgram('grpc-client-5.2.0', directory))('GrpcLite', args, onEvent);
+  (await javaProgram('grpc-client-5.2.2', directory))('GrpcLite', args, onEvent);
 
 const numbers = (from: number, to: number): string[] =>
   Array.from({ length: to - from }, (_, index) => String(from + index));
@@ -163,5 +163,5 @@ function liteTopicSuite(title: string, needs: Tool[], start: Start, isEmbedded: 
 }
 
 liteTopicSuite('rocketmq-client-nodejs 1.0.8, with a failover in each step', [], node, false);
-liteTopicSuite('rocketmq-client-java 5.2.0, with a failover in each step', ['jdk', 'maven'], java, false);
+liteTopicSuite('rocketmq-client-java 5.2.2, with a failover in each step', ['jdk', 'maven'], java, false);
 liteTopicSuite('rocketmq-client-nodejs 1.0.8 and a proxy in the broker', [], node, true);

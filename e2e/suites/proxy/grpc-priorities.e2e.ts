@@ -44,12 +44,12 @@ it('the official Node.js client receives the highest priority first', () =>
     await expectHighestPriorityFirst(endpoint, cluster?.namesrvAddress ?? '').finally(stop);
   }));
 
-interopSuite('our proxy in front of a RocketMQ 5.5.0 broker', ['jdk', 'maven'], () => {
+interopSuite('our proxy in front of a RocketMQ 5.5.1 broker', ['jdk', 'maven'], () => {
   it('delivers them in the same order', () =>
     withTemporaryDirectory('priorities', async (directory) => {
       const store = join(directory, 'store');
       mkdirSync(store);
-      const broker = await JavaBrokerOnStore.open(store, directory, {}, 'server-5.5.0');
+      const broker = await JavaBrokerOnStore.open(store, directory, {}, 'server-5.5.1');
       try {
         await typedTopics(broker.namesrvAddress, TOPICS, ['workers']);
         const proxy = await startProxy(broker.namesrvAddress);

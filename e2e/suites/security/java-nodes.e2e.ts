@@ -29,7 +29,7 @@ const javaKeys = {
   mappedFileSizeCommitLog: String(4 << 20),
 };
 
-interopSuite('access control with a broker and mqadmin of RocketMQ 5.5.0', ['jdk', 'maven'], () => {
+interopSuite('access control with a broker and mqadmin of RocketMQ 5.5.1', ['jdk', 'maven'], () => {
   const host = nodeHost(silentLog);
   let directory: string;
   let deployment: Deployment;
@@ -60,7 +60,7 @@ interopSuite('access control with a broker and mqadmin of RocketMQ 5.5.0', ['jdk
     await startAll(deployment.processes);
     const admin = deployment.admin(names, controllers, { credentials: inner });
     await groupWhen(admin, 'ours is master', inSync(1), LIMIT_MS);
-    java = await javaMember(join(directory, 'java'), { names, controllers }, javaKeys, 'server-5.5.0');
+    java = await javaMember(join(directory, 'java'), { names, controllers }, javaKeys, 'server-5.5.1');
     const { address } = java;
     java.server.start();
     await groupWhen(admin, 'theirs follows', inSync(2), LIMIT_MS);
@@ -72,7 +72,7 @@ interopSuite('access control with a broker and mqadmin of RocketMQ 5.5.0', ['jdk
     expect(await askAsNode(address, inner.secretKey)).toBe(ResponseCode.SUCCESS);
     expect(await askAsNode(address, 'guessed')).toBe(ResponseCode.NO_PERMISSION);
 
-    const tool = await MqAdmin.in(join(directory, 'mqadmin'), 'server-5.5.0');
+    const tool = await MqAdmin.in(join(directory, 'mqadmin'), 'server-5.5.1');
     mkdirSync(join(directory, 'mqadmin', 'conf'));
     const yaml = `accessKey: ${inner.accessKey}\nsecretKey: ${inner.secretKey}\n`;
     writeFileSync(join(directory, 'mqadmin', 'conf', 'tools.yml'), yaml);
@@ -101,6 +101,11 @@ interopSuite('access control with a broker and mqadmin of RocketMQ 5.5.0', ['jdk
     await eventually(LIMIT_MS, 'a send through the proxy', async () => (await send()) === GRPC_OK);
 
     await ours.start();
-    await groupWhen(admin, 'ours follows', inSync(2), LIMIT_MS);
+    const { inSync: members } = await groupWhen(admin, 'ours follows', inSync(2), LIMIT_MS);
+
+    // The Java master denies a request that it does not know. That must not be mistaken for wrong credentials.
+    const successor = members.find(({ brokerAddress }) => brokerAddress !== address);
+    const election = admin.electMaster('DefaultCluster', GROUP, successor?.brokerId as number);
+    await expect(election).rejects.toThrow('cannot transfer the role (authorization context is empty.)');
   });
 });

@@ -27,7 +27,7 @@ interface Tables {
 const addressOf = ({ port }: Replica): string => `127.0.0.1:${port}`;
 
 interopSuite(
-  'a whole migration from RocketMQ 5.5.0 with ACL 2.0, by the manual',
+  'a whole migration from RocketMQ 5.5.1 with ACL 2.0, by the manual',
   ['namespaces', 'jdk', 'maven'],
   () => {
     let directory: string;

@@ -2,7 +2,11 @@
 <!-- The official client, 4.9 line, as an application would depend on it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>batonmq.e2e</groupId>
+  <parent>
+    <groupId>batonmq.e2e</groupId>
+    <artifactId>programs</artifactId>
+    <version>0</version>
+  </parent>
   <artifactId>client</artifactId>
   <version>4.9.7</version>
   <packaging>pom</packaging>

@@ -2,7 +2,11 @@
 <!-- The official 5.x client: it speaks gRPC, to a proxy. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>batonmq.e2e</groupId>
+  <parent>
+    <groupId>batonmq.e2e</groupId>
+    <artifactId>programs</artifactId>
+    <version>0</version>
+  </parent>
   <artifactId>grpc-client</artifactId>
   <version>5.0.7</version>
   <packaging>pom</packaging>

@@ -2,7 +2,11 @@
 <!-- Kafka's server, for the comparison in docs/evaluation/benchmarks.md. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>batonmq.e2e</groupId>
+  <parent>
+    <groupId>batonmq.e2e</groupId>
+    <artifactId>programs</artifactId>
+    <version>0</version>
+  </parent>
   <artifactId>kafka</artifactId>
   <version>4.4.0</version>
   <packaging>pom</packaging>

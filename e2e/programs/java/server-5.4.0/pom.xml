@@ -2,7 +2,11 @@
 <!-- RocketMQ's own name server, controller, broker and mqadmin: the reference that ours is compared with. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>batonmq.e2e</groupId>
+  <parent>
+    <groupId>batonmq.e2e</groupId>
+    <artifactId>programs</artifactId>
+    <version>0</version>
+  </parent>
   <artifactId>server</artifactId>
   <version>5.4.0</version>
   <packaging>pom</packaging>

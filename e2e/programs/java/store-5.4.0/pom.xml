@@ -2,7 +2,11 @@
 <!-- RocketMQ's message store alone, driven by the programs of ../store. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>batonmq.e2e</groupId>
+  <parent>
+    <groupId>batonmq.e2e</groupId>
+    <artifactId>programs</artifactId>
+    <version>0</version>
+  </parent>
   <artifactId>store</artifactId>
   <version>5.4.0</version>
   <packaging>pom</packaging>

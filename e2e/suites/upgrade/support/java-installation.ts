@@ -39,7 +39,7 @@ const PROXY = {
   enableAclRpcHookForClusterMode: true,
 };
 
-/** RocketMQ 5.5.0 with ACL 2.0 in a sandbox, beside an unpacked BatonMQ: a name server, two groups and a proxy. */
+/** RocketMQ 5.5.1 with ACL 2.0 in a sandbox, beside an unpacked BatonMQ: a name server, two groups and a proxy. */
 export class JavaInstallation {
   private constructor(
     readonly sandbox: Sandbox,
@@ -168,9 +168,9 @@ async function writeStartScripts(java: string): Promise<void> {
   writeFileSync(logging, '<configuration><root level="OFF"/></configuration>');
   const flags = [...javaFlags(java, '768m'), `-Drmq.logback.configurationFile=${logging}`];
   for (const [program, main, artifacts] of [
-    ['mqnamesrv', 'namesrv.NamesrvStartup', 'server-5.5.0'],
-    ['mqbroker', 'broker.BrokerStartup', 'server-5.5.0'],
-    ['mqproxy', 'proxy.ProxyStartup', 'proxy-5.5.0'],
+    ['mqnamesrv', 'namesrv.NamesrvStartup', 'server-5.5.1'],
+    ['mqbroker', 'broker.BrokerStartup', 'server-5.5.1'],
+    ['mqproxy', 'proxy.ProxyStartup', 'proxy-5.5.1'],
   ] as const) {
     const environment = `ROCKETMQ_HOME='${java}' CLASSPATH='${await javaClassPath(artifacts)}'`;
     const command = `java ${flags.join(' ')} org.apache.rocketmq.${main} "$@"`;

@@ -10,12 +10,12 @@ const LIMIT_MS = 60_000;
 const TIMEOUT_MS = 30_000;
 const REMOTING = { threads: CLIENT.inFlight, timeoutMs: TIMEOUT_MS };
 const PROGRAMS = {
-  remoting: ['client-5.5.0', 'RemotingBench', REMOTING],
-  timer: ['client-5.5.0', 'RemotingBench', { ...REMOTING, delayMs: 1000 }],
-  level: ['client-5.5.0', 'RemotingBench', { ...REMOTING, delayMs: 1000, delayLevel: 1 }],
+  remoting: ['client-5.5.1', 'RemotingBench', REMOTING],
+  timer: ['client-5.5.1', 'RemotingBench', { ...REMOTING, delayMs: 1000 }],
+  level: ['client-5.5.1', 'RemotingBench', { ...REMOTING, delayMs: 1000, delayLevel: 1 }],
   grpc: ['grpc-client-5.0.7', 'GrpcBench', { threads: CLIENT.inFlight }],
-  grpcLite: ['grpc-client-5.2.0', 'GrpcLiteBench', { threads: CLIENT.inFlight, liteTopics: 2000 }],
-  defaults: ['client-5.5.0', 'RemotingBench', { threads: 1 }],
+  grpcLite: ['grpc-client-5.2.2', 'GrpcLiteBench', { threads: CLIENT.inFlight, liteTopics: 2000 }],
+  defaults: ['client-5.5.1', 'RemotingBench', { threads: 1 }],
 };
 
 /** Has a Java or Go program execute a command. @throws Error if that fails */

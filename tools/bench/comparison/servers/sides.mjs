@@ -57,7 +57,7 @@ async function advertiseOtherPort({ address }) {
 }
 
 async function rocketmq() {
-  const classPath = await javaClassPath('proxy-5.5.0');
+  const classPath = await javaClassPath('proxy-5.5.1');
   const main = (kind, file, proxyFile) => {
     if (kind === 'namesrv') return ['org.apache.rocketmq.namesrv.NamesrvStartup', '-c', file];
     if (kind === 'proxy') return ['org.apache.rocketmq.proxy.ProxyStartup', '-pm', 'cluster', '-pc', file];
@@ -80,7 +80,7 @@ async function rocketmq() {
     role: 'reference',
     Servers: Cluster,
     isJvm: true,
-    version: `5.5.0 on ${javaVersion()}`,
+    version: `5.5.1 on ${javaVersion()}`,
     relay: { properties: {}, advertise: advertiseOtherPort },
     properties: { namesrv: {}, broker },
     // Its default. A slave can take a minute to join a new master, and sends would have to wait for that.

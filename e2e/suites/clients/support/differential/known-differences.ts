@@ -1,4 +1,4 @@
-/** Differences from RocketMQ 5.5.0 that have one reason. docs/evaluation/compatibility.md is generated from them. */
+/** Differences from RocketMQ 5.5.1 that have one reason. docs/evaluation/compatibility.md is generated from them. */
 export interface KnownDifference {
   readonly what: string;
   readonly reason: string;
@@ -32,6 +32,7 @@ const TABLES: readonly KnownDifference[] = [
         'enableGrpcEpoll',
         'popReviveConcurrency',
         'sharedByteBufferNum',
+        'popOrderLockTimer*',
       ],
     },
   },
@@ -42,6 +43,7 @@ const TABLES: readonly KnownDifference[] = [
       key: [
         '*RocksDB*',
         '*Rocksdb*',
+        'rocksdb*',
         'persistConsumerOffsetIncrementally',
         'transWriteOriginTransHalfEnable',
         'timerRecallToTimelineEnable',
@@ -50,16 +52,19 @@ const TABLES: readonly KnownDifference[] = [
   },
   {
     what: 'Keys that are reported as unknown',
-    reason: 'Recovery, lite delivery, recalls, redelivery and metrics export have no such variants.',
+    reason: 'Recovery, recalls, redelivery, batch deletion and metrics export have no such variants.',
     tables: {
       key: [
         'checkCommitLogOffsetOnRecover',
         'commitLogRecoverMaxNum',
-        'enableLiteEventMode',
+        'maxCheckMessageReuseBufferSize',
+        'correctMinOffsetMadviseEnable',
         'popReviveSkipIfGroupAbsent',
         'timerRecallToTimeWheelEnable',
         'timerWheelSnapshotIntervalMs',
-        'metricsExportBatchMaxDataPoints',
+        'batchDelete*MaxRate',
+        'metricsExportBatch*',
+        'metricsExportOtelMemoryMode',
       ],
     },
   },
@@ -111,6 +116,11 @@ const TABLES: readonly KnownDifference[] = [
         'metricCollector*',
       ],
     },
+  },
+  {
+    what: 'Keys of the proxy that are reported as unknown',
+    reason: 'It sets no minimum interval for the keepalive pings of clients.',
+    tables: { key: ['grpcServerPermitKeepAlive*'] },
   },
   {
     what: 'Keys outside the schema of the proxy',
@@ -179,6 +189,11 @@ const TABLES: readonly KnownDifference[] = [
     tables: { responseField: ['CHECK_TRANSACTION_STATE.*'] },
   },
   {
+    what: 'Response fields that are not declared',
+    reason: 'RocketMQ’s broker never sets them.',
+    tables: { responseField: ['POP_LITE_MESSAGE.startOffsetInfo', 'POP_LITE_MESSAGE.msgOffsetInfo'] },
+  },
+  {
     what: 'Subcommands that BatonMQ’s mqadmin lacks',
     reason: 'They read RocksDB or local files, or run until stopped; each names its alternative.',
     tables: {
@@ -211,6 +226,8 @@ const TABLES: readonly KnownDifference[] = [
 ];
 
 const ALSO_SUB = ['Topic:Orders Get|Sub', 'Topic:Orders Get'] as const;
+const ALL_TOPICS = ['Topic:* Get|List', 'Topic:* List'] as const;
+const REPLY = ['authenticated', 'Topic:Orders Pub'] as const;
 
 const REQUESTS: readonly KnownDifference[] = [
   {
@@ -243,11 +260,6 @@ const REQUESTS: readonly KnownDifference[] = [
       NOTIFY_MIN_BROKER_ID_CHANGE: 'code 3, Java 1',
       SWITCH_TIMER_ENGINE: 'code 3, Java 29',
     },
-  },
-  {
-    what: 'Further requests',
-    reason: 'RocketMQ 5.5.1 added them.',
-    responses: { DELETE_TOPIC_IN_BROKER_LIST: 'code 0, Java 3', DELETE_SUBSCRIPTION_GROUP_LIST: 'code 0, Java 3' },
   },
   {
     what: 'A rejected pop, or an empty pop of lite topics, has no header fields',
@@ -299,11 +311,11 @@ const REQUESTS: readonly KnownDifference[] = [
   },
   {
     what: 'Response fields that are left out',
-    reason: 'They are computed getters and in-memory tables, which fastjson also writes.',
+    reason: 'They are computed getters and an in-memory table, which fastjson also writes.',
     sequences: [/ timeSpan \S+TimeStampStr: none, /],
     responses: {
       QUERY_CONSUME_TIME_SPAN: `lacks ${['consume', 'max', 'min'].map((one) => `body.consumeTimeSpanSet[].${one}TimeStampStr (string)`).join(', ')}`,
-      GET_ALL_CONSUMER_OFFSET: 'lacks body.groupTopicMap, body.pullOffsetTable',
+      GET_ALL_CONSUMER_OFFSET: 'lacks body.groupTopicMap',
     },
   },
   {
@@ -317,10 +329,8 @@ const REQUESTS: readonly KnownDifference[] = [
     what: 'Other permissions',
     reason: 'See [access control](../operations/access-control.md).',
     permissions: {
-      GET_MAX_OFFSET: ALSO_SUB,
       GET_MIN_OFFSET: ALSO_SUB,
       GET_EARLIEST_MSG_STORETIME: ALSO_SUB,
-      SEARCH_OFFSET_BY_TIMESTAMP: ALSO_SUB,
       POLLING_INFO: ['Group:poppers Get|Sub, Topic:Orders Get|Sub', 'Group:poppers Get, Topic:Orders Get'],
       CONSUMER_SEND_MSG_BACK: ['Group:billing Sub, Topic:Orders Sub', 'Group:billing Sub'],
       VIEW_MESSAGE_BY_ID: ['Topic:* Get|List', 'Topic:Orders Get'],
@@ -330,6 +340,18 @@ const REQUESTS: readonly KnownDifference[] = [
         'Group:billing Get, Group:poppers Update, Topic:Orders Update',
         'Group:poppers Update, Topic:Orders Update',
       ],
+      GET_ALL_TOPIC_CONFIG: ALL_TOPICS,
+      GET_SYSTEM_TOPIC_LIST_FROM_BROKER: ALL_TOPICS,
+      GET_ALL_SUBSCRIPTIONGROUP_CONFIG: ['Group:* Get|List', 'Group:* List'],
+      GET_ALL_MESSAGE_REQUEST_MODE: ['Cluster:DefaultCluster Get', 'Group:* List, Topic:* List'],
+      GET_TIMER_METRICS: ['Cluster:DefaultCluster Get', 'Topic:* List'],
+      GET_COLD_DATA_FLOW_CTR_INFO: ['Cluster:DefaultCluster Get', 'Group:* List'],
+      UPDATE_COLD_DATA_FLOW_CTR_CONFIG: ['Cluster:DefaultCluster Update', 'Group:billing Update, Group:poppers Update'],
+      REMOVE_COLD_DATA_FLOW_CTR_CONFIG: ['Cluster:DefaultCluster Update', 'Group:billing Update'],
+      SET_MESSAGE_REQUEST_MODE: ['Group:billing Update, Topic:Orders Update', 'Group:billing Update, Topic:Orders Sub'],
+      UPDATE_BROKER_CONFIG: ['super', 'Cluster:DefaultCluster Update'],
+      SEND_REPLY_MESSAGE: REPLY,
+      SEND_REPLY_MESSAGE_V2: REPLY,
     },
   },
 ];

@@ -7,7 +7,7 @@ import { ACCESS_KEY, commandOf } from '@batonmq/remoting/internals';
 import { javaClassPath, javaFlags } from '../../../../harness/java-programs';
 import { E2E_ROOT } from '../../../../harness/paths';
 import { mustRun } from '../../../../harness/run-command';
-import { clusterName, steps, type Responses } from './steps';
+import { clusterName, steps, stepsWithoutFields, type Responses } from './steps';
 
 /** `Topic:Orders Get|Sub` for each resource. */
 function requiredBy({ permissions }: RequestDeclaration, request: OutgoingRequest): string[] {
@@ -20,8 +20,8 @@ function requiredBy({ permissions }: RequestDeclaration, request: OutgoingReques
 }
 
 /**
- * Asks RocketMQ's authorization code what each step requires. Steps for which it requires nothing are left out: BatonMQ
- * denies by default.
+ * Asks RocketMQ's authorization code what each step requires. Steps for which it has no rule are left out, and so
+ * are those that it denies because they have no fields.
  * @returns by step, both requirements
  */
 export async function requiredPermissions(
@@ -42,14 +42,15 @@ export async function requiredPermissions(
   });
   writeFileSync(input, frames.join('\n'));
   const output = join(directory, 'permissions.txt');
-  const program = join(E2E_ROOT, 'programs/java', 'server-5.5.0', 'RequiredPermissions.java');
+  const program = join(E2E_ROOT, 'programs/java', 'server-5.5.1', 'RequiredPermissions.java');
   await mustRun(
     'java',
-    [...javaFlags(directory), '-cp', await javaClassPath('server-5.5.0'), program, clusterName, input, output],
+    [...javaFlags(directory), '-cp', await javaClassPath('server-5.5.1'), program, clusterName, input, output],
     { limitMs: 300_000 },
   );
   const lines = readFileSync(output, 'utf8').split('\n');
   return cases
     .map(({ name, type, sent }, at) => ({ name, java: lines[at]!, ours: requiredBy(type, sent).sort().join(', ') }))
-    .filter(({ java }) => java !== '');
+    .filter(({ java }) => java !== '')
+    .filter(({ name, java }) => !(stepsWithoutFields.has(name) && java.startsWith('denied: ')));
 }

@@ -31,7 +31,7 @@ export async function record(implementation: 'batonmq' | 'java', directory: stri
     implementation === 'java'
       ? new JavaCluster({
           ...options,
-          artifacts: 'server-5.5.0',
+          artifacts: 'server-5.5.1',
           brokerProperties: { ...options.brokerProperties, ...userStores },
         })
       : new LocalCluster(options);

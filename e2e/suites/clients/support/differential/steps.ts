@@ -354,6 +354,9 @@ const remaining = [...standardRequests.values()]
   .filter(({ code, name }) => !isOwn(code) && ![...scripted, ...deletions].some((one) => one.name === name))
   .map((type) => step(type, {}));
 
+/** The names of the steps that have no fields. */
+export const stepsWithoutFields: ReadonlySet<string> = new Set(remaining.map(({ name }) => name));
+
 /** The steps after which the topics and groups are gone. */
 export const deletionSteps: readonly Step[] = deletions;
 

@@ -55,11 +55,11 @@ export function rejectedKeys(): [key: string, remedy: string][] {
   return [...new Map(all.flatMap(([key, { remedy }]) => (remedy === undefined ? [] : [[key, remedy] as const])))];
 }
 
-/** Reads the tables from the jars of RocketMQ 5.5.0. */
+/** Reads the tables from the jars of RocketMQ 5.5.1. */
 export async function readJavaTables(directory: string): Promise<JavaTables> {
-  const program = join(E2E_ROOT, 'programs/java', 'proxy-5.5.0', 'Tables.java');
+  const program = join(E2E_ROOT, 'programs/java', 'proxy-5.5.1', 'Tables.java');
   const output = join(directory, 'tables.json');
-  const args = ['-cp', await javaClassPath('proxy-5.5.0'), program, output, ...Object.keys(SCHEMAS)];
+  const args = ['-cp', await javaClassPath('proxy-5.5.1'), program, output, ...Object.keys(SCHEMAS)];
   await mustRun('java', [...javaFlags(directory), ...args], { limitMs: 300_000 });
   return JSON.parse(readFileSync(output, 'utf8')) as JavaTables;
 }

@@ -28,7 +28,7 @@ export async function startSide(
   directory: string,
   stops: (() => Promise<void>)[],
 ): Promise<Side> {
-  const classPath = implementation === 'java' ? await javaClassPath('proxy-5.5.0') : undefined;
+  const classPath = implementation === 'java' ? await javaClassPath('proxy-5.5.1') : undefined;
   const start = async (kind: 'namesrv' | 'broker', name: string, properties: Record<string, string>) => {
     const server =
       classPath === undefined

@@ -10,8 +10,8 @@ const LIMIT_MS = 30_000;
 const PAUSE_MS = 750;
 const FURTHER_SENDS = 9;
 const CLIENTS = {
-  remoting: { artifacts: 'client-5.5.0', program: 'RemotingStreams' },
-  grpc: { artifacts: 'grpc-client-5.2.0', program: 'GrpcStreams' },
+  remoting: { artifacts: 'client-5.5.1', program: 'RemotingStreams' },
+  grpc: { artifacts: 'grpc-client-5.2.2', program: 'GrpcStreams' },
 } as const;
 
 /** Java's producers and push consumers of one protocol, with default settings. They always sign as the user `shop`. */

@@ -30,7 +30,7 @@ export function batonServers(directory: string): Servers {
 }
 
 export function javaServers(directory: string): Servers {
-  const artifacts = 'server-5.5.0';
+  const artifacts = 'server-5.5.1';
   const serverOf = ({ address, server }: JavaProcess): Server => ({
     address,
     start: async () => server.start(),

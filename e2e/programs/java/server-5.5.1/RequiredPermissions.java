@@ -8,11 +8,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.auth.authorization.builder.DefaultAuthorizationContextBuilder;
+import org.apache.rocketmq.auth.authorization.exception.AuthorizationException;
 import org.apache.rocketmq.auth.config.AuthConfig;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestHeaderRegistry;
 
-/** Arguments: cluster name, input file (one base64 frame per line), output file (the permissions that each requires). */
+/** Arguments: cluster name, input file (one base64 frame per line), output file (the permissions that each requires, or why it is denied). */
 public class RequiredPermissions {
     public static void main(String[] args) throws Exception {
         RequestHeaderRegistry.getInstance().initialize();
@@ -22,11 +23,15 @@ public class RequiredPermissions {
         ChannelHandlerContext channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter()).pipeline().firstContext();
         List<String> lines = new ArrayList<>();
         for (String frame : Files.readAllLines(Paths.get(args[1]))) {
-            lines.add(builder.build(channel, RemotingCommand.decode(Base64.getDecoder().decode(frame))).stream()
-                .map(one -> one.getResourceKey() + " "
-                    + one.getActions().stream().map(action -> action.getName()).sorted().collect(Collectors.joining("|")))
-                .sorted()
-                .collect(Collectors.joining(", ")));
+            try {
+                lines.add(builder.build(channel, RemotingCommand.decode(Base64.getDecoder().decode(frame))).stream()
+                    .map(one -> one.getResourceKey() + " "
+                        + one.getActions().stream().map(action -> action.getName()).sorted().collect(Collectors.joining("|")))
+                    .sorted()
+                    .collect(Collectors.joining(", ")));
+            } catch (AuthorizationException denial) {
+                lines.add("denied: " + denial.getMessage());
+            }
         }
         Files.write(Paths.get(args[2]), lines);
         System.exit(0);

@@ -2,15 +2,19 @@
 <!-- The official client, current line, as an application would depend on it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <groupId>batonmq.e2e</groupId>
+  <parent>
+    <groupId>batonmq.e2e</groupId>
+    <artifactId>programs</artifactId>
+    <version>0</version>
+  </parent>
   <artifactId>client</artifactId>
-  <version>5.5.0</version>
+  <version>5.5.1</version>
   <packaging>pom</packaging>
   <dependencies>
     <dependency>
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-client</artifactId>
-      <version>5.5.0</version>
+      <version>5.5.1</version>
     </dependency>
   </dependencies>
 </project>

@@ -22,7 +22,7 @@ jobs:
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
           node-version: 26
-      # .ci/install gets Java from conda-forge.
+      # .ci/install gets Java, Maven, Go, Rust and Python from conda-forge if the runner's are too old.
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
       # Network namespaces need root.
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run

@@ -37,7 +37,7 @@ jobs:
       - uses: actions/setup-node@249970729cb0ef3589644e2896645e5dc5ba9c38 # v6.5.0
         with:
           node-version: 26
-      # .ci/install gets Java and SeaweedFS from conda-forge.
+      # .ci/install gets SeaweedFS from conda-forge, and Java, Maven, Go, Rust and Python if the runner's are too old.
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
       # The Kubernetes suite creates and deletes its own cluster.
       - uses: helm/kind-action@ef37e7f390d99f746eb8b610417061a60e82a6cc # v1.14.0

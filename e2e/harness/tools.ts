@@ -1,5 +1,7 @@
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { join } from 'node:path';
 import { missingForCluster } from './kubernetes/cluster';
+import { E2E_ROOT } from './paths';
 
 /** What a suite may need beyond Node. */
 export type Tool =
@@ -29,13 +31,14 @@ export type Tool =
   | 'postgres'
   | 'weed';
 
+/** The tools whose versions toolchain.sh checks, with their names there. */
+const TOOLCHAINS = { jdk: 'java', maven: 'maven', go: 'go', cargo: 'rust', python: 'python' } as const;
+type Toolchain = keyof typeof TOOLCHAINS;
+
 const PROBES: Record<
-  Exclude<Tool, 'kubernetes'>,
+  Exclude<Tool, 'kubernetes' | Toolchain>,
   { readonly command: string; readonly args: readonly string[]; readonly wanted: string }
 > = {
-  jdk: { command: 'javac', args: ['--release', '25', '--version'], wanted: 'JDK 25 or later (javac)' },
-  maven: { command: 'mvn', args: ['-v'], wanted: 'Maven (mvn)' },
-  python: { command: 'python3', args: ['-m', 'venv', '-h'], wanted: 'Python 3 with venv (python3)' },
   prometheus: { command: 'prometheus', args: ['--version'], wanted: 'Prometheus (prometheus)' },
   buildah: { command: 'buildah', args: ['--version'], wanted: 'buildah' },
   systemd: { command: 'systemd-nspawn', args: ['--version'], wanted: 'systemd-nspawn (systemd-container)' },
@@ -57,7 +60,6 @@ const PROBES: Record<
   etcd: { command: 'etcd', args: ['--version'], wanted: 'etcd (etcd-server)' },
   etcdctl: { command: 'etcdctl', args: ['version'], wanted: 'etcdctl (etcd-client)' },
   namespaces: { command: 'unshare', args: ['--net', '--mount', 'true'], wanted: 'right to make network namespaces' },
-  cargo: { command: 'cargo', args: ['--version'], wanted: 'Rust (cargo)' },
   script: { command: 'script', args: ['--version'], wanted: 'script (util-linux)' },
   zsh: { command: 'zsh', args: ['--version'], wanted: 'zsh' },
   fish: { command: 'fish', args: ['--version'], wanted: 'fish' },
@@ -68,20 +70,31 @@ const PROBES: Record<
     args: ['-c', 'setpriv --version && "$(pg_config --bindir)/postgres" --version'],
     wanted: 'PostgreSQL server (postgresql) with setpriv (util-linux)',
   },
-  go: { command: 'go', args: ['version'], wanted: 'Go (go)' },
 };
 
-/** Returns the display names of missing tools. Synchronous, because Jest suites are declared synchronously. */
+/** Describes the tools that are missing or too old. Synchronous, because Jest suites are declared synchronously. */
 export function missingTools(tools: readonly Tool[]): string[] {
   return tools.flatMap((tool) => {
     if (tool === 'kubernetes') return missingForCluster();
+    if (isToolchain(tool)) return missingToolchain(tool);
     const { command, args, wanted } = PROBES[tool];
-    return isMissing(spawnSync(command, args, { stdio: 'ignore', timeout: 30_000 })) ? [wanted] : [];
+    return isMissing(probe(command, args)) ? [wanted] : [];
   });
 }
 
+const isToolchain = (tool: Tool): tool is Toolchain => tool in TOOLCHAINS;
+
+function missingToolchain(tool: Toolchain): string[] {
+  const result = probe('bash', [join(E2E_ROOT, 'harness/toolchain.sh'), TOOLCHAINS[tool]]);
+  if (!isMissing(result)) return [];
+  return [result.error === undefined ? result.stderr.trim() : `Bash to check the version of ${tool}`];
+}
+
+const probe = (command: string, args: readonly string[]): SpawnSyncReturns<string> =>
+  spawnSync(command, args, { env: process.env, encoding: 'utf8', timeout: 30_000 });
+
 /** A timeout means that the tool exists and the machine is busy. */
-const isMissing = ({ status, error }: SpawnSyncReturns<Buffer>): boolean =>
+const isMissing = ({ status, error }: SpawnSyncReturns<string>): boolean =>
   status !== 0 && (error as NodeJS.ErrnoException | undefined)?.code !== 'ETIMEDOUT';
 
 /** Set where a missing tool must fail the run instead of skipping its suites, as in continuous integration. */

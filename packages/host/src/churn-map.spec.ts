@@ -3,7 +3,10 @@ import { ChurnMap, ChurnSet } from './churn-map';
 
 const keys = Array.from({ length: 200 }, (_, key) => key);
 const steps = fc.array(
-  fc.tuple(fc.constantFrom('add', 'delete', 'iterate'), fc.oneof(fc.nat(5), fc.nat(keys.length + 10))),
+  fc.tuple(
+    fc.constantFrom('add', 'insert', 'compute', 'delete', 'iterate'),
+    fc.oneof(fc.nat(5), fc.nat(keys.length + 10)),
+  ),
   { maxLength: 1000, size: 'max' },
 );
 
@@ -12,6 +15,8 @@ function observe(map: Map<number, number>, set: Set<number>, script: readonly (r
   const iterators = [map.entries(), map.keys(), map.values(), set.entries(), set.keys()];
   script.forEach(([action, key], step) => {
     if (action === 'add') seen.push(map.set(key, step).size, set.add(key).size);
+    if (action === 'insert') seen.push(map.getOrInsert(key, step));
+    if (action === 'compute') seen.push(map.getOrInsertComputed(key, (given) => given + step));
     if (action === 'delete') seen.push(map.delete(key), set.delete(key));
     if (action === 'iterate') seen.push(...iterators.map((one) => one.next().value));
     seen.push(map.get(key), map.has(key), set.has(key));

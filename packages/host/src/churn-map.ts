@@ -71,6 +71,16 @@ export class ChurnMap<K, V> extends Map<K, V> {
     return super.set(this.#slots?.findOrAdd(key) ?? key, value);
   }
 
+  // Map's own versions of these two call neither `get` nor `set`, so they would miss a key that has an alias.
+  override getOrInsert(key: K, value: V): V {
+    return this.getOrInsertComputed(key, () => value);
+  }
+
+  override getOrInsertComputed(key: K, compute: (key: K) => V): V {
+    if (!this.has(key)) this.set(key, compute(key));
+    return this.get(key) as V;
+  }
+
   override delete(key: K): boolean {
     if (!super.delete(this.#slots?.find(key) ?? key)) return false;
     this.#slots = Slots.afterDeletion(this.#slots, key, this.size);

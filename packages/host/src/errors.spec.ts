@@ -1,3 +1,4 @@
+import { runInNewContext } from 'node:vm';
 import { BatonError, HostError, codeOf, textOf } from './errors';
 
 describe('BatonError', () => {
@@ -20,5 +21,12 @@ describe('BatonError', () => {
     expect(textOf(new Error('x'))).toBe('x');
     expect(textOf('y')).toBe('y');
     expect(textOf(undefined)).toBe('undefined');
+  });
+
+  it('has the same text for an error of another realm, or one that only inherits from Error', () => {
+    expect(textOf(runInNewContext('new Error("x")'))).toBe('x');
+    expect(textOf(runInNewContext('new AggregateError([new Error("x"), new Error("y")])'))).toBe('x; y');
+    expect(textOf(Object.create(Error.prototype, { message: { value: 'x' } }))).toBe('x');
+    expect(textOf(new DOMException('x'))).toBe('x');
   });
 });

@@ -43,9 +43,12 @@ export function codeOf(error: unknown): string | undefined {
 
 /** The message of an Error, or any other thrown value as a string. */
 export function textOf(error: unknown): string {
+  // Inside Jest, Node.js's errors are of another realm. Some libraries' errors only inherit from Error.prototype.
+  const isError = error instanceof Error || Error.isError(error);
+  if (!isError) return String(error);
   // Node.js reports a failed connection to a name with several addresses as an AggregateError without a message.
-  if (error instanceof AggregateError && error.message === '') return error.errors.map(textOf).join('; ');
-  return error instanceof Error ? error.message : String(error);
+  const { message, errors } = error as AggregateError;
+  return message === '' && Array.isArray(errors) ? errors.map(textOf).join('; ') : message;
 }
 
 /** Failures of the machine, and their descriptions, which are all that LevelDB reports. */

@@ -48,7 +48,8 @@ function fromFields(match: RegExpExecArray): ParsedTime {
     return { problem: 'there is no such date or time; the order is year, month, day' };
   }
 
-  const [ms, other] = zone === undefined ? localInstantsOf(asUtcMs) : [asUtcMs - offsetMsOf(zone)];
+  const [ms, other] =
+    zone === undefined ? localInstantsOf(asUtcMs) : [Temporal.Instant.from(written + zone).epochMilliseconds];
   if (ms === undefined || other !== undefined) {
     const change = ms === undefined ? 'skips' : 'repeats';
     return { problem: `a change of the local clocks ${change} this time; add its UTC offset, such as +01:00` };
@@ -58,13 +59,10 @@ function fromFields(match: RegExpExecArray): ParsedTime {
   return { ms: Math.max(0, ms + partMs) };
 }
 
-function offsetMsOf(zone: string): number {
-  const digits = zone.replace(/\D/g, '');
-  const minutes = 60 * Number(digits.slice(0, 2)) + Number(digits.slice(2));
-  return (zone.startsWith('-') ? -minutes : minutes) * MINUTE_MS;
-}
-
-/** The instants at which local clocks show these fields: none or two when daylight saving time begins or ends. */
+/**
+ * The instants at which local clocks show these fields: none or two when daylight saving time begins or ends.
+ * Temporal would misread the local zone: it takes `TZ=CST-8` for UTC, and throws if `TZ` is empty.
+ */
 function localInstantsOf(asUtcMs: number): number[] {
   const behindMs = (ms: number): number => new Date(ms).getTimezoneOffset() * MINUTE_MS;
   const candidates = new Set([asUtcMs - DAY_MS, asUtcMs + DAY_MS].map((nearMs) => asUtcMs + behindMs(nearMs)));

@@ -30,21 +30,17 @@ export function isSafeToStop(host: Host, node: StoppedNode): () => Promise<strin
 
 async function risksOf(host: Host, node: StoppedNode): Promise<string | undefined> {
   const [{ Admin }, { nodeSigner }] = await Promise.all([import('@batonmq/admin'), import('@batonmq/auth')]);
-  const admin = new Admin({
+  await using admin = new Admin({
     host,
     nameServers: node.nameServers ?? '',
     controllers: node.controllers || (node.addresses[0] ?? ''),
     sign: nodeSigner(host, node.access),
   });
-  try {
-    const risks = await Promise.all(node.addresses.map((address) => admin.stopRisks(address)));
-    return risks.flat().length === 0
-      ? undefined
-      : risks
-          .flat()
-          .map(({ kind, text }) => `${kind}: ${text}`)
-          .join('\n');
-  } finally {
-    await admin.stop();
-  }
+  const risks = await Promise.all(node.addresses.map((address) => admin.stopRisks(address)));
+  return risks.flat().length === 0
+    ? undefined
+    : risks
+        .flat()
+        .map(({ kind, text }) => `${kind}: ${text}`)
+        .join('\n');
 }

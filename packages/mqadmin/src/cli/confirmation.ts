@@ -15,11 +15,7 @@ export async function confirm(what: readonly string[], { dryRun, yes }: Confirma
   if (yes || !process.stdin.isTTY || !process.stderr.isTTY) return;
   // Loaded lazily, because most commands do not prompt.
   const { createInterface } = await import('node:readline/promises');
-  const lines = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    const response = await lines.question(`This will ${what.join(',\nand ')}.\nContinue? [y/N] `);
-    if (!/^y(es)?$/i.test(response.trim())) throw new Declined('CANCELLED', 'nothing was changed');
-  } finally {
-    lines.close();
-  }
+  using lines = createInterface({ input: process.stdin, output: process.stderr });
+  const response = await lines.question(`This will ${what.join(',\nand ')}.\nContinue? [y/N] `);
+  if (!/^y(es)?$/i.test(response.trim())) throw new Declined('CANCELLED', 'nothing was changed');
 }

@@ -1,4 +1,4 @@
-import { Producer, type SendReceipt } from '@batonmq/client';
+import { Producer } from '@batonmq/client';
 import { brokerWait } from '../cli/broker-wait';
 import { requiredText, text, integer, integerOr, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
@@ -19,22 +19,18 @@ async function attempts(
   bytes: number,
   topicOf: (index: number) => string,
 ): Promise<Attempt[]> {
-  const producer = new Producer({ ...access, nameServers, group: 'TOOLS_PRODUCER', sendTimeoutMs: 5000 });
+  await using producer = new Producer({ ...access, nameServers, group: 'TOOLS_PRODUCER', sendTimeoutMs: 5000 });
   const results: Attempt[] = [];
-  try {
-    for (let index = 0; index < count; index += 1) {
-      const begunMs = performance.now();
-      const took = (): number => Math.round((performance.now() - begunMs) * 100) / 100;
-      try {
-        const receipt = await producer.send({ topic: topicOf(index), body: 'a'.repeat(bytes) });
-        results.push({ brokerName: receipt.brokerName, queueId: receipt.queueId, isOk: true, ms: took() });
-      } catch (error) {
-        const problem = (error as Error).message;
-        results.push({ brokerName: '', queueId: undefined, isOk: false, ms: took(), problem });
-      }
+  for (let index = 0; index < count; index += 1) {
+    const begunMs = performance.now();
+    const took = (): number => Math.round((performance.now() - begunMs) * 100) / 100;
+    try {
+      const receipt = await producer.send({ topic: topicOf(index), body: 'a'.repeat(bytes) });
+      results.push({ brokerName: receipt.brokerName, queueId: receipt.queueId, isOk: true, ms: took() });
+    } catch (error) {
+      const problem = (error as Error).message;
+      results.push({ brokerName: '', queueId: undefined, isOk: false, ms: took(), problem });
     }
-  } finally {
-    await producer.stop();
   }
   return results;
 }
@@ -69,20 +65,15 @@ export const sendMessage = subcommand({
   async run(context, { topic, body, keys, tags, broker, queueId, trace = false }) {
     const { nameServers, access } = context;
     await brokerWait(context).forRegistration({ brokerName: broker, topic });
-    const producer = new Producer({ ...access, nameServers, group: 'TOOLS_PRODUCER', trace });
-    let receipt: SendReceipt;
-    try {
-      receipt = await producer.send({
-        topic,
-        body,
-        ...(keys === undefined ? {} : { keys: keys.split(' ') }),
-        ...(tags === undefined ? {} : { tags }),
-        ...(queueId === undefined ? {} : { queueId }),
-        ...(broker === undefined ? {} : { brokerName: broker }),
-      });
-    } finally {
-      await producer.stop();
-    }
+    await using producer = new Producer({ ...access, nameServers, group: 'TOOLS_PRODUCER', trace });
+    const receipt = await producer.send({
+      topic,
+      body,
+      ...(keys === undefined ? {} : { keys: keys.split(' ') }),
+      ...(tags === undefined ? {} : { tags }),
+      ...(queueId === undefined ? {} : { queueId }),
+      ...(broker === undefined ? {} : { brokerName: broker }),
+    });
     const row = [receipt.brokerName, receipt.queueId, 'SEND_OK', receipt.messageId];
     return { json: receipt, lines: alignedLines(['#Broker Name', '#QID', '#Send Result', '#MsgId'], [row]) };
   },

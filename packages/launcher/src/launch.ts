@@ -267,10 +267,7 @@ async function serve(
   { components, ready }: Composition,
   stopLimitMs: number,
 ): Promise<number> {
-  let requestStop: (signal: string) => void = () => {};
-  const stopRequested = new Promise<string>((resolve) => {
-    requestStop = resolve;
-  });
+  const { promise: stopRequested, resolve: requestStop } = Promise.withResolvers<string>();
 
   const endNow = (): never => process.exit(130);
   // Ctrl-C also reaches the supervisor, which then stops the child with SIGTERM.

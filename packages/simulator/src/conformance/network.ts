@@ -7,7 +7,6 @@ import {
   pattern,
   rejects,
   same,
-  signal,
   type HostUnderTest,
   type It,
   type MakeHost,
@@ -46,8 +45,8 @@ interface Pair {
 }
 
 async function connectPair({ host, peer, address }: HostUnderTest, more?: { readBufferBytes: number }): Promise<Pair> {
-  const accepted = signal<Connection>();
-  const listener = await host.network.listen({ host: '0.0.0.0', port: 0 }, accepted.give);
+  const accepted = Promise.withResolvers<Connection>();
+  const listener = await host.network.listen({ host: '0.0.0.0', port: 0 }, accepted.resolve);
   const client = await peer.network.connect({ host: address, port: listener.port, timeoutMs: 5000, ...more });
   return { client, server: await accepted.promise, listener };
 }

@@ -60,15 +60,6 @@ export async function rejects(code: string, what: string, promise: Promise<unkno
   same(outcome, code, `code of the error of ${what}`);
 }
 
-/** A promise and its resolver. */
-export function signal<T = void>(): { promise: Promise<T>; give: (value: T) => void } {
-  let give: (value: T) => void = () => {};
-  const promise = new Promise<T>((resolve) => {
-    give = resolve;
-  });
-  return { promise, give };
-}
-
 /** Polls until the condition holds. Times out after ten seconds. */
 export async function eventually(host: Host, condition: () => boolean, what: string): Promise<void> {
   const deadline = host.clock.monotonicMs() + 10_000;

@@ -1,5 +1,5 @@
 import { sleep } from '@batonmq/host/internals';
-import { hostTest, isTrue, same, signal, type It, type MakeHost } from './suite';
+import { hostTest, isTrue, same, type It, type MakeHost } from './suite';
 
 /** Defines the conformance tests for Clock and Timers. */
 export function timersConformance(it: It, makeHost: MakeHost): void {
@@ -32,11 +32,11 @@ export function timersConformance(it: It, makeHost: MakeHost): void {
   });
 
   test('a negative delay is treated as 0, and the task still runs asynchronously', async ({ host }) => {
-    const done = signal();
+    const done = Promise.withResolvers<void>();
     let within = true;
     host.timers.after(-5, () => {
       same(within, false, 'still within the call');
-      done.give();
+      done.resolve();
     });
     within = false;
     await done.promise;
@@ -44,11 +44,11 @@ export function timersConformance(it: It, makeHost: MakeHost): void {
 
   test('a periodic task that throws is run again, until cancelled', async ({ host }) => {
     let runs = 0;
-    const done = signal();
+    const done = Promise.withResolvers<void>();
     const cancel = host.timers.every(5, () => {
       if (++runs === 3) {
         cancel();
-        done.give();
+        done.resolve();
       }
       throw new Error('injected by the test');
     });
@@ -58,9 +58,9 @@ export function timersConformance(it: It, makeHost: MakeHost): void {
   });
 
   test('a periodic task can have a different initial delay', async ({ host }) => {
-    const done = signal();
+    const done = Promise.withResolvers<void>();
     const began = host.clock.monotonicMs();
-    const cancel = host.timers.every(60_000, done.give, 5);
+    const cancel = host.timers.every(60_000, done.resolve, 5);
     await done.promise;
     cancel();
     isTrue(host.clock.monotonicMs() - began < 50_000, 'the first run came before a whole period');
@@ -68,14 +68,14 @@ export function timersConformance(it: It, makeHost: MakeHost): void {
 
   test('endOfTick tasks run in order, after all microtasks of the tick', async ({ host }) => {
     const order: string[] = [];
-    const done = signal();
+    const done = Promise.withResolvers<void>();
     host.timers.after(1, () => {
       host.timers.endOfTick(() => order.push('end 1'));
       host.timers.endOfTick(() => {
         order.push('end 2');
         host.timers.endOfTick(() => {
           order.push('end of the next turn');
-          done.give();
+          done.resolve();
         });
         void Promise.resolve().then(() => order.push('job of end 2'));
       });

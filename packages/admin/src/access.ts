@@ -42,9 +42,7 @@ export class AccessAdmin {
     const results = new Map<string, Promise<void>>();
     return (location) => {
       const target = masters.get(location.address) ?? location;
-      const result = results.get(target.address) ?? change(target);
-      results.set(target.address, result);
-      return result;
+      return results.getOrInsertComputed(target.address, () => change(target));
     };
   }
 

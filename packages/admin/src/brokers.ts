@@ -129,8 +129,7 @@ export class BrokerAdmin {
 
   /** Lag of all groups of a broker, queue by queue. @param timeoutMs for each page of the report */
   async consumeStats(address: string, isOrder: boolean, timeoutMs = REPORT_TIMEOUT_MS): Promise<ConsumeStats> {
-    const pages: ConsumeStats[] = [];
-    for await (const page of this.consumeStatsPages(address, { isOrder }, timeoutMs)) pages.push(page);
+    const pages = await Array.fromAsync(this.consumeStatsPages(address, { isOrder }, timeoutMs));
     return {
       consumeStatsList: pages.flatMap((page) => page.consumeStatsList),
       brokerAddr: pages[0]?.brokerAddr,

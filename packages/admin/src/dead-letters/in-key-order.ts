@@ -12,13 +12,10 @@ export async function inKeyOrder<M extends Delivery>(
   messages: readonly M[],
   send: (message: M) => Promise<unknown>,
 ): Promise<void> {
-  const sequences = new Map<string | M, M[]>();
-  for (const message of messages) {
-    const key = message.properties.get(PROPERTY.liteTopic) ?? message.properties.get('__SHARDINGKEY') ?? message;
-    const sequence = sequences.get(key);
-    if (sequence === undefined) sequences.set(key, [message]);
-    else sequence.push(message);
-  }
+  const sequences = Map.groupBy(
+    messages,
+    (message) => message.properties.get(PROPERTY.liteTopic) ?? message.properties.get('__SHARDINGKEY') ?? message,
+  );
 
   const errors: unknown[] = [];
   const sendAll = async (sequence: readonly M[]): Promise<void> => {

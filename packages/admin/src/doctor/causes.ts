@@ -50,9 +50,8 @@ export function joinCauses(all: readonly Finding[]): Finding[] {
   for (const one of findings) {
     let cause = one;
     for (let next = causeOf(one, findings); next !== undefined; next = causeOf(next, findings)) cause = next;
-    const symptoms = symptomsOf.get(cause) ?? [];
+    const symptoms = symptomsOf.getOrInsert(cause, []);
     if (cause !== one) symptoms.push(one);
-    symptomsOf.set(cause, symptoms);
   }
   return Array.from(symptomsOf, ([cause, symptoms]) => withSymptoms(cause, symptoms)).sort(bySeverity);
 }

@@ -76,10 +76,9 @@ async function findClusters(deps: Deps, registered: Map<string, Set<string>>): P
       client.controllers.inventory().catch(() => undefined),
     );
     for (const [brokerName, name] of inventory?.clusters ?? []) {
-      const cluster = clusters.get(name) ?? { brokerNames: new Set<string>(), controllers };
+      const cluster = clusters.getOrInsert(name, { brokerNames: new Set(), controllers });
       cluster.brokerNames.add(brokerName);
       if (controllers === given) cluster.controllers = given;
-      clusters.set(name, cluster);
     }
   }
 

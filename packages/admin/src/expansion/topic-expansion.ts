@@ -115,7 +115,7 @@ export class TopicExpansion {
 
     const { cluster, holders } = await this.holdersOf(master, topic);
     if (cluster === undefined) return [];
-    const { missed, inventory } = await once(this.coverages, cluster, () => coverageOf(rpc, cluster));
+    const { missed, inventory } = await this.coverages.getOrInsertComputed(cluster, () => coverageOf(rpc, cluster));
     if (inventory.kind === 'failed') {
       this.warnings.push(remainingStep.unknownGroups(to, `if a replica group is stopped; ${inventory.problem}`));
     }
@@ -123,7 +123,7 @@ export class TopicExpansion {
     if (unasked.length > 0) {
       this.warnings.push(remainingStep.unknownGroups(to, `if they read it at the stopped ${unasked.join(', ')}`));
     }
-    const found = await once(this.readers, `${cluster} ${topic}`, () =>
+    const found = await this.readers.getOrInsertComputed(`${cluster} ${topic}`, () =>
       readersOf(admin, this.findGroup, topic, holders),
     );
     for (const error of found.failures) this.remaining.push(remainingStep.unknownGroups(to, error));
@@ -147,7 +147,7 @@ export class TopicExpansion {
 
   /** The brokers of the master's cluster that have the topic. The cluster may stay unknown only if no broker has it. */
   private async holdersOf(master: BrokerLocation, topic: string) {
-    const routed = await once(this.routes, topic, () => routedBrokers(this.rpc, topic));
+    const routed = await this.routes.getOrInsertComputed(topic, () => routedBrokers(this.rpc, topic));
     const cluster = await this.admin.topics.clusterOf(master).catch((error: unknown): undefined => {
       if (routed.length > 0) throw error;
     });
@@ -184,11 +184,5 @@ export class TopicExpansion {
   }
 
   private readonly findGroup: FindGroup = (address, group) =>
-    once(this.finders, address, () => this.admin.groups.configFinder(address))(group);
-}
-
-function once<T>(known: Map<string, T>, key: string, load: () => T): T {
-  const value = known.get(key) ?? load();
-  known.set(key, value);
-  return value;
+    this.finders.getOrInsertComputed(address, () => this.admin.groups.configFinder(address))(group);
 }

@@ -100,13 +100,7 @@ export class TopicImporter {
 
   /** Resolves when no request is in flight any more. A queue gets nothing after a message that has failed. */
   async send(messages: readonly ImportedMessage[]): Promise<ImportFailure | undefined> {
-    const byQueue = new Map<string, ImportedMessage[]>();
-    for (const message of messages) {
-      const key = `${message.queue.queueId}@${message.queue.brokerName}`;
-      const ofQueue = byQueue.get(key);
-      if (ofQueue === undefined) byQueue.set(key, [message]);
-      else ofQueue.push(message);
-    }
+    const byQueue = Map.groupBy(messages, ({ queue }) => `${queue.queueId}@${queue.brokerName}`);
     const failures = await mapLimited(byQueue.values(), (all) => this.sendInOrder(batchesOf(all)), CONCURRENT_QUEUES);
     return failures.filter((one) => one !== undefined).sort((a, b) => a.lineNumber - b.lineNumber)[0];
   }

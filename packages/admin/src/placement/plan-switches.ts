@@ -139,9 +139,7 @@ class PlannedMasters {
       this.addZoneLoad(from, -1);
     }
     this.masterByGroup.set(group, to);
-    const groups = this.groupsByMachine.get(to.machine) ?? new Set<PlacedGroup>();
-    groups.add(group);
-    this.groupsByMachine.set(to.machine, groups);
+    this.groupsByMachine.getOrInsertComputed(to.machine, () => new Set()).add(group);
     this.addZoneLoad(to, 1);
   }
 

@@ -140,8 +140,7 @@ export class QueueResize {
   }
 
   private readonly findGroup: FindGroup = (address, group) => {
-    const find = this.finders.get(address) ?? this.admin.groups.configFinder(address);
-    this.finders.set(address, find);
+    const find = this.finders.getOrInsertComputed(address, () => this.admin.groups.configFinder(address));
     return find(group);
   };
 }

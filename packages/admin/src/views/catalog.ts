@@ -71,11 +71,7 @@ export async function listTopics({ rights }: AdminApis, sources: Sources): Promi
 /** The requests per replica group grow only with the pages of its report, and with the lite groups. */
 export async function listGroups(admin: AdminApis, sources: Sources): Promise<PartialList<GroupEntry>> {
   const { items, unreachable } = await collect(sources, ({ address }) => partsAt(admin, address));
-  const byGroup = new Map<string, [GroupPart, ...GroupPart[]]>();
-  for (const part of items) {
-    const name = part.config.groupName;
-    byGroup.set(name, [...(byGroup.get(name) ?? []), part] as [GroupPart, ...GroupPart[]]);
-  }
+  const byGroup = Map.groupBy(items, ({ config }) => config.groupName) as Map<string, [GroupPart, ...GroupPart[]]>;
   return { items: Array.from(byGroup.values(), entryOf).sort(byName), unreachable };
 }
 

@@ -129,9 +129,7 @@ export class MessageSearch {
     return { items, unreachable };
   }
 
-  private async read(queue: MessageQueue, from: number, to: number): Promise<Delivery[]> {
-    const found: Delivery[] = [];
-    for await (const message of this.messages.read(queue, from, to)) found.push(message);
-    return found;
+  private read(queue: MessageQueue, from: number, to: number): Promise<Delivery[]> {
+    return Array.fromAsync(this.messages.read(queue, from, to));
   }
 }

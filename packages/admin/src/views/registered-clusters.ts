@@ -22,8 +22,6 @@ export async function registeredClusters(
       ? await brokers.find().catch(() => Promise.reject(denial.reason))
       : listed;
   const clusters = new Map<string, Set<string>>();
-  for (const { cluster, brokerName } of locations) {
-    clusters.set(cluster, (clusters.get(cluster) ?? new Set<string>()).add(brokerName));
-  }
+  for (const { cluster, brokerName } of locations) clusters.getOrInsert(cluster, new Set()).add(brokerName);
   return clusters;
 }

@@ -17,7 +17,7 @@ export const lossySettings: Check = (snapshot) => {
         name,
         own.filter(({ brokerName }) => brokerName === name),
       ).join(', ');
-      if (advice !== '') groupsByAdvice.set(advice, [...(groupsByAdvice.get(advice) ?? []), name]);
+      if (advice !== '') groupsByAdvice.getOrInsert(advice, []).push(name);
     }
     if (groupsByAdvice.size === 0) return [];
     const names = shortList([...groupsByAdvice.values()].flat());
@@ -33,7 +33,7 @@ export const mixedFlushing: Check = ({ brokers }) => {
   const syncing = new Set(flushing('SYNC_FLUSH').map(({ brokerName }) => brokerName));
   const lazy = new Map<string, string[]>();
   for (const { brokerName, address } of flushing('ASYNC_FLUSH')) {
-    if (syncing.has(brokerName)) lazy.set(brokerName, [...(lazy.get(brokerName) ?? []), address]);
+    if (syncing.has(brokerName)) lazy.getOrInsert(brokerName, []).push(address);
   }
   return Array.from(lazy, ([name, addresses]) =>
     finding('flushing-differs', `flushDiskType of ${name}`, { name, addresses: addresses.join(', ') }),

@@ -41,9 +41,7 @@ const differingKeys = (copies: Copies): string[] =>
 function setsOf({ copies = [], queues }: GroupSnapshot): Copies[] {
   const brokersByTopic = new Map<string, Set<string>>();
   for (const { topic, brokerName } of queues) {
-    if (!topic.startsWith('%')) {
-      brokersByTopic.set(topic, (brokersByTopic.get(topic) ?? new Set<string>()).add(brokerName));
-    }
+    if (!topic.startsWith('%')) brokersByTopic.getOrInsert(topic, new Set()).add(brokerName);
   }
   if (brokersByTopic.size > 0) {
     return Array.from(brokersByTopic.values(), (names) => copies.filter(({ brokerName }) => names.has(brokerName)));

@@ -10,9 +10,7 @@ export const ineffectivePolicies: Check = ({ ineffectivePolicies: all = [] }) =>
   const byPolicy = new Map<string, { policy: IneffectivePolicy; names: string[] }>();
   for (const policy of all) {
     const about = `${policy.subject} ${policy.resource}`;
-    const known = byPolicy.get(about) ?? { policy, names: [] };
-    known.names.push(policy.brokerName);
-    byPolicy.set(about, known);
+    byPolicy.getOrInsert(about, { policy, names: [] }).names.push(policy.brokerName);
   }
   return Array.from(byPolicy, ([about, { policy, names }]) =>
     finding('policy-ineffective', about, { user: policy.subject, problem: policy.reason, names: shortList(names) }),

@@ -63,13 +63,7 @@ const maxOf = (values: readonly number[]): number => values.reduce((max, value) 
  */
 function sharesOf({ queues, members = [] }: GroupSnapshot): QueueProgress[][] {
   const owners = new Map(members.flatMap((member, at) => member.queues.map((queue) => [queueKey(queue), at] as const)));
-  const shares = new Map<string, QueueProgress[]>();
-  for (const queue of queues) {
-    const key = `${queue.topic} ${owners.get(queueKey(queue))}`;
-    const share = shares.get(key) ?? [];
-    share.push(queue);
-    shares.set(key, share);
-  }
+  const shares = Map.groupBy(queues, (queue) => `${queue.topic} ${owners.get(queueKey(queue))}`);
   return [...shares.values()];
 }
 

@@ -65,8 +65,8 @@ function expiriesOf({ brokers }: Snapshot): Map<string, Expiry[]> {
   );
   const byGroup = new Map<string, Expiry[]>();
   for (const expiry of reported.sort((a, b) => a.agoMs - b.agoMs)) {
-    const known = byGroup.get(expiry.group) ?? [];
-    if (!known.some((one) => isSamePlace(one, expiry))) byGroup.set(expiry.group, [...known, expiry]);
+    const known = byGroup.getOrInsert(expiry.group, []);
+    if (!known.some((one) => isSamePlace(one, expiry))) known.push(expiry);
   }
   return byGroup;
 }

@@ -28,8 +28,7 @@ export const nameServersAgree: Check = (snapshot) => {
   const reachable = nameServers.filter(({ info }) => info !== undefined);
   const all = new Set(reachable.flatMap(brokersOf));
   const partial = reachable.flatMap((one) => {
-    const known = new Set(brokersOf(one));
-    const missing = [...all].filter((location) => !known.has(location));
+    const missing = [...all.difference(new Set(brokersOf(one)))];
     if (missing.length === 0) return [];
     return [
       finding('routes-differ', `routes of ${one.address}`, { nameServer: one.address, missing: missing.join(', ') }),

@@ -17,7 +17,7 @@ export function readersOf({ members = [] }: GroupSnapshot, queues: readonly Queu
   const wanted = new Set(queues.map(queueKey));
   const owners = members.filter((member) => member.queues.some((queue) => wanted.has(queueKey(queue))));
   const owned = new Set(owners.flatMap((member) => member.queues.map(queueKey)));
-  const hasUnowned = [...wanted].some((key) => !owned.has(key));
+  const hasUnowned = !wanted.isSubsetOf(owned);
   const silent = hasUnowned ? members.filter(({ problem }) => problem !== undefined) : [];
   const suspects = [...silent, ...owners];
   return shortList((suspects.length > 0 ? suspects : members).map(nameOf)) || '?';

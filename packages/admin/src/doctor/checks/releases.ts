@@ -20,9 +20,7 @@ export function releasesOf({ nameServers, controllers, brokers, proxies }: Snaps
   ];
   const uses = new Map<string, { release: Release | undefined; addresses: string[] }>();
   for (const { address, release } of servers.filter((server) => server !== undefined)) {
-    const use = uses.get(nameOf(release)) ?? { release, addresses: [] };
-    use.addresses.push(address);
-    uses.set(nameOf(release), use);
+    uses.getOrInsert(nameOf(release), { release, addresses: [] }).addresses.push(address);
   }
   return [...uses.values()].sort((a, b) => a.addresses.length - b.addresses.length);
 }

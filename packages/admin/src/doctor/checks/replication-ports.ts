@@ -63,6 +63,6 @@ export const closedReplicationPorts: Check = (cluster) => {
 export const unknownReplicationPorts: Check = (cluster) => {
   const reached = reachedGroups(cluster);
   const tried = new Set(cluster.replicationPorts?.map(({ brokerName }) => brokerName));
-  const names = [...tried].filter((name) => !reached.has(name));
+  const names = [...tried.difference(reached)];
   return names.length === 0 ? [] : [finding('replication-ports-unknown', 'ports', { names: shortList(names) })];
 };

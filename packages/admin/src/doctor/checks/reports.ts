@@ -8,9 +8,7 @@ export const configWarnings: Check = ({ serverReports = [] }) => {
   const mistakes = new Map<string, { warning: ConfigWarning; servers: string[] }>();
   for (const { address, config } of serverReports) {
     for (const warning of config.filter(({ kind }) => kind === 'misspelt' || kind === 'doubtful')) {
-      const mistake = mistakes.get(describeSetting(warning)) ?? { warning, servers: [] };
-      mistake.servers.push(address);
-      mistakes.set(describeSetting(warning), mistake);
+      mistakes.getOrInsert(describeSetting(warning), { warning, servers: [] }).servers.push(address);
     }
   }
   return Array.from(mistakes, ([problem, { warning, servers }]) => {

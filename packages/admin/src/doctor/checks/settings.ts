@@ -47,10 +47,8 @@ interface Difference {
 
 /** The keys in which the replicas of each group differ. */
 function differencesOf(brokers: readonly BrokerSnapshot[]): [name: string, Difference[]][] {
-  const groups = new Map<string, BrokerSnapshot[]>();
-  for (const broker of brokers) {
-    if (broker.config !== undefined) groups.set(broker.brokerName, [...(groups.get(broker.brokerName) ?? []), broker]);
-  }
+  const reporting = brokers.filter(({ config }) => config !== undefined);
+  const groups = Map.groupBy(reporting, ({ brokerName }) => brokerName);
   return Array.from(groups, ([name, members]) => {
     // Not every release reports every key.
     const keys = [...(members[0]?.config?.keys() ?? [])].filter((key) =>

@@ -24,9 +24,7 @@ export const duplicateClientIds: Check = ({ groups }) =>
   groups.flatMap(({ group, connection, clients = [] }): Finding[] => {
     if (connection?.messageModel === 'BROADCASTING') return [];
     const addresses = new Map<string, Set<string>>();
-    for (const { clientId, clientAddr } of clients) {
-      addresses.set(clientId, (addresses.get(clientId) ?? new Set<string>()).add(clientAddr));
-    }
+    for (const { clientId, clientAddr } of clients) addresses.getOrInsert(clientId, new Set()).add(clientAddr);
     const shared = [...addresses].filter(([, all]) => all.size > 1);
     if (shared.length === 0) return [];
     const ids = shortList(shared.map(([clientId, all]) => `${clientId} (${shortList([...all])})`));
@@ -42,7 +40,7 @@ export const expiringCertificates: Check = ({ nameServers, controllers, brokers,
   ];
   const byTime = new Map<number, string[]>();
   for (const [address, expiresMs] of servers) {
-    if (expiresMs !== undefined) byTime.set(Number(expiresMs), [...(byTime.get(Number(expiresMs)) ?? []), address]);
+    if (expiresMs !== undefined) byTime.getOrInsert(Number(expiresMs), []).push(address);
   }
   return Array.from(byTime, ([expiresMs, addresses]) => {
     const time = new Date(expiresMs).toISOString();

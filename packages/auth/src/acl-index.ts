@@ -19,7 +19,8 @@ class TypeRules {
     if (resource.pattern === 'any') {
       this.any.push(entry);
     } else {
-      push(resource.pattern === 'literal' ? this.literal : this.ofLength(resource.name.length), resource.name, entry);
+      const byName = resource.pattern === 'literal' ? this.literal : this.ofLength(resource.name.length);
+      byName.getOrInsert(resource.name, []).push(entry);
     }
   }
 
@@ -31,12 +32,6 @@ class TypeRules {
     this.prefixes.splice(at < 0 ? this.prefixes.length : at, 0, { length, byName });
     return byName;
   }
-}
-
-function push(map: Map<string, PolicyEntry[]>, name: string, entry: PolicyEntry): void {
-  const known = map.get(name);
-  if (known === undefined) map.set(name, [entry]);
-  else known.push(entry);
 }
 
 /** Index over the entries of one policy type. */

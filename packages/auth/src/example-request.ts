@@ -48,7 +48,7 @@ export function examplePolicies(code: number, clusterName: string): object | und
   for (const { on, oneOf, source } of permissionsOf(code)) {
     const all = on === 'Cluster' ? clusterName : '*';
     const resource = `${on}:${source === undefined ? all : THING}`;
-    actions.set(resource, [...(actions.get(resource) ?? []), actionNames(oneOf & -oneOf)[0]]);
+    actions.getOrInsert(resource, []).push(actionNames(oneOf & -oneOf)[0]);
   }
   if (actions.size === 0) return undefined;
   const entries = [...actions].map(([resource, list]) => ({ resource, actions: list, decision: 'Allow' }));

@@ -13,7 +13,7 @@ export function configTable({ keys }: AnySchema): string {
     if (accepted === undefined || remedy !== undefined) {
       rows.push(`| ${key} | ${shownDefault(spec)} | ${kindOf(spec)} | ${meaning(spec)} |`);
     } else {
-      withoutEffect.set(reason, [...(withoutEffect.get(reason) ?? []), key]);
+      withoutEffect.getOrInsert(reason, []).push(key);
     }
   }
   const table = ['| key | default | kind | meaning |', '|---|---|---|---|', ...rows].join('\n');

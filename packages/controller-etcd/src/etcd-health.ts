@@ -37,8 +37,7 @@ export class EtcdHealth {
 
   failed(access: Access, error: unknown): void {
     const nowMs = this.host.clock.monotonicMs();
-    const sinceMs = this.failingSinceMs.get(access) ?? nowMs;
-    this.failingSinceMs.set(access, sinceMs);
+    const sinceMs = this.failingSinceMs.getOrInsert(access, nowMs);
     this.failures += 1;
     if (isTransient(error) && nowMs - sinceMs < this.graceMs) return;
     const code = codeOf(error);

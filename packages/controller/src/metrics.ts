@@ -39,9 +39,7 @@ export function controllerMetrics({
       *read() {
         const groups = new Map<string, { labels: Labels; value: number }>();
         for (const { clusterName: cluster, brokerName: broker_set } of liveness.living()) {
-          const group = groups.get(broker_set);
-          if (group === undefined) groups.set(broker_set, { labels: { cluster, broker_set }, value: 1 });
-          else group.value += 1;
+          groups.getOrInsert(broker_set, { labels: { cluster, broker_set }, value: 0 }).value += 1;
         }
         yield* groups.values();
       },

@@ -90,8 +90,7 @@ export class Limits {
    * @internal
    */
   budget<T extends { readonly used: number }>(name: MemoryName, create: (name: MemoryName, maxBytes: number) => T): T {
-    if (!this.budgets.has(name)) this.budgets.set(name, create(name, this.bytesOf(name)));
-    return this.budgets.get(name) as T;
+    return this.budgets.getOrInsertComputed(name, () => create(name, this.bytesOf(name))) as T;
   }
 
   /** The parts of the memory that this process uses. @internal */

@@ -20,8 +20,7 @@ export class AwaitedMasters {
     if (this.count >= MAX_WAITING) return Promise.resolve();
     this.count += 1;
     return new Promise((resolve) => {
-      const group = this.waiting.get(brokerName) ?? new Set();
-      this.waiting.set(brokerName, group);
+      const group = this.waiting.getOrInsertComputed(brokerName, () => new Set());
       const done = (): void => {
         cancel();
         if (!group.delete(done)) return;

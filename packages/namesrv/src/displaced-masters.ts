@@ -105,8 +105,7 @@ export class DisplacedMasters {
   }
 
   private add(brokerName: string, address: string, claim: DisplacedMaster): void {
-    const claims = this.groups.get(brokerName) ?? new Map<string, DisplacedMaster>();
-    this.groups.set(brokerName, claims);
+    const claims = this.groups.getOrInsert(brokerName, new Map());
     if (claims.has(address) || claims.size < MAX_PER_GROUP) claims.set(address, claim);
   }
 

@@ -353,9 +353,7 @@ export class RouteTable {
   }
 
   private addToCluster(cluster: string, brokerName: string): void {
-    const names = this.clusters.get(cluster);
-    if (names === undefined) this.clusters.set(cluster, new Set([brokerName]));
-    else names.add(brokerName);
+    this.clusters.getOrInsertComputed(cluster, () => new Set()).add(brokerName);
   }
 
   private announceSmaller(newest: RegisteredBroker): void {

@@ -51,11 +51,7 @@ export class Batch {
   }
 
   add(metric: Metric, temporality: AggregationTemporality, point: object): void {
-    let data = this.metrics.get(metric);
-    if (data === undefined) {
-      data = emptyMetric(metric, temporality);
-      this.metrics.set(metric, data);
-    }
+    const data = this.metrics.getOrInsertComputed(metric, () => emptyMetric(metric, temporality));
     (data.dataPoints as object[]).push(point);
     this.size += 1;
   }

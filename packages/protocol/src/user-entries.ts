@@ -40,9 +40,7 @@ export function policiesOf(entries: AccountEntries): Policies {
   for (const [name, text] of entries) {
     if (USER_FIELDS.includes(name)) continue;
     const [policyType, rule] = JSON.parse(text) as [string, Rule];
-    const rules = byType.get(policyType) ?? [];
-    rules.push(rule);
-    byType.set(policyType, rules);
+    byType.getOrInsert(policyType, []).push(rule);
   }
   return Array.from(byType, ([policyType, rules]) => ({ policyType, entries: rules }));
 }

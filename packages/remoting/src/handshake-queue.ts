@@ -36,8 +36,7 @@ export class HandshakeQueue {
    */
   async run<T>(address: string, user: string | undefined, maxWaitMs: number, connect: () => Promise<T>): Promise<T> {
     const key = keyOf(address, user);
-    const destination = this.destinations.get(key) ?? { running: 0, waiting: new Set(), succeededMs: -Infinity };
-    this.destinations.set(key, destination);
+    const destination = this.destinations.getOrInsert(key, { running: 0, waiting: new Set(), succeededMs: -Infinity });
     if (destination.running < MAX_RUNNING) {
       destination.running += 1;
     } else {

@@ -50,8 +50,6 @@ export async function* chunksPerTick(
 }
 
 /** Builds a large response body without blocking the event loop. */
-export async function bodyOfFragments(fragments: Iterable<string>, timers: Pick<Timers, 'after'>): Promise<Buffer[]> {
-  const body: Buffer[] = [];
-  for await (const chunk of chunksPerTick(fragments, timers)) body.push(chunk);
-  return body;
+export function bodyOfFragments(fragments: Iterable<string>, timers: Pick<Timers, 'after'>): Promise<Buffer[]> {
+  return Array.fromAsync(chunksPerTick(fragments, timers));
 }

@@ -168,8 +168,7 @@ export class HaServer implements Lifecycle {
     for (const link of this.links) {
       if (link.admitted) continue;
       const address = parseAddress(link.remote)?.host;
-      const unverified = byAddress.get(address) ?? [];
-      byAddress.set(address, unverified);
+      const unverified = byAddress.getOrInsert(address, []);
       if (unverified.push(link) > most.length) most = unverified;
     }
     const [oldest] = most;

@@ -157,7 +157,7 @@ class QueueCheck {
     const byTopic = new Map<string, Queue[]>();
     for (const queue of queues.all()) {
       if (queue.maxOffset === 0 || queues.lmq.owns(queue.topic, queue.queueId)) continue;
-      if (byTopic.get(queue.topic)?.push(queue) === undefined) byTopic.set(queue.topic, [queue]);
+      byTopic.getOrInsert(queue.topic, []).push(queue);
     }
 
     const deletions: InheritedDeletion[] = [];

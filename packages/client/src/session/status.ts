@@ -36,9 +36,7 @@ export async function connectionProblems(
   const responses = new Map<string, Promise<void>>();
 
   function probe(address: string): Promise<void> {
-    const response = responses.get(address) ?? heartbeats.sendTo(address);
-    responses.set(address, response);
-    return response;
+    return responses.getOrInsertComputed(address, () => heartbeats.sendTo(address));
   }
 
   async function problemsOf(topic: string): Promise<string[]> {

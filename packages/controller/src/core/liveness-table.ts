@@ -206,9 +206,7 @@ export class LivenessTable {
   private attach(entry: Entry, connection: number): void {
     this.detach(entry);
     entry.connection = connection;
-    const sharing = this.byConnection.get(connection);
-    if (sharing === undefined) this.byConnection.set(connection, new Set([entry]));
-    else sharing.add(entry);
+    this.byConnection.getOrInsertComputed(connection, () => new Set()).add(entry);
   }
 
   /**

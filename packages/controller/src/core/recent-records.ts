@@ -23,10 +23,9 @@ export class RecentRecords<T extends Dated> {
   }
 
   add(record: T): void {
-    const kept = this.byCluster.get(record.clusterName) ?? [];
+    const kept = this.byCluster.getOrInsert(record.clusterName, []);
     kept.push(record);
     if (kept.length > KEPT_PER_CLUSTER) kept.shift();
-    this.byCluster.set(record.clusterName, kept);
     const [oldest = ''] = this.byCluster.keys();
     if (this.byCluster.size > MAX_CLUSTERS) this.byCluster.delete(oldest);
   }

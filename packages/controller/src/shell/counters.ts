@@ -40,11 +40,7 @@ export class ControllerCounters {
 
   /** Counts a request by type and status. Only successful requests are added to the latency histogram. */
   request(type: string, status: RequestStatus, elapsedMs: number): void {
-    let totals = this.requests.get(type);
-    if (totals === undefined) {
-      totals = { success: 0, failed: 0, timeout: 0 };
-      this.requests.set(type, totals);
-    }
+    const totals = this.requests.getOrInsert(type, { success: 0, failed: 0, timeout: 0 });
     totals[status] += 1;
     if (status === 'success') this.latency(type, elapsedMs * 1000);
   }
@@ -55,11 +51,8 @@ export class ControllerCounters {
     const brokerName = isKnown || this.elections.size < MAX_GROUPS ? requested : '';
     const result = ELECTION_RESULTS.get(code);
     if (result === undefined) return;
-    let results = this.elections.get(brokerName);
-    if (results === undefined) {
-      results = { new_master_elected: 0, keep_current_master: 0, no_master_elected: 0 };
-      this.elections.set(brokerName, results);
-    }
+    const none = { new_master_elected: 0, keep_current_master: 0, no_master_elected: 0 };
+    const results = this.elections.getOrInsert(brokerName, none);
     results[result] += 1;
   }
 

@@ -68,8 +68,7 @@ export class HungMasterDetector {
     const { brokerName, brokerId } = fields;
     // Replicas only, so that untrusted peers cannot fill the table.
     if (this.deps.machine.groups.get(brokerName)?.replicas.has(brokerId) === true) {
-      const ofGroup = this.lastBeats.get(brokerName) ?? new Map<number, number>();
-      this.lastBeats.set(brokerName, ofGroup.set(brokerId, this.activeMs));
+      this.lastBeats.getOrInsertComputed(brokerName, () => new Map()).set(brokerId, this.activeMs);
     }
     return { code: ResponseCode.SUCCESS };
   }

@@ -346,8 +346,7 @@ const clientContexts = new WeakMap<object, SecureContext>();
 
 function clientOptions(secure: Exclude<ConnectAddress['tls'], 'host' | undefined>) {
   const { checkHostName = true, rejectionHint: _hint, ...options } = secure;
-  const secureContext = clientContexts.get(secure) ?? tlsModule().createSecureContext(options);
-  clientContexts.set(secure, secureContext);
+  const secureContext = clientContexts.getOrInsertComputed(secure, () => tlsModule().createSecureContext(options));
   return { ...options, secureContext, ...(!checkHostName && { checkServerIdentity: () => undefined }) };
 }
 

@@ -86,8 +86,7 @@ export class Resolver {
   }
 
   private entryOf(name: string): Name {
-    const known = this.names.get(name) ?? { answer: undefined, running: undefined, askedMs: -Infinity };
-    this.names.set(name, known);
+    const known = this.names.getOrInsert(name, { answer: undefined, running: undefined, askedMs: -Infinity });
     if (this.names.size > MAX_NAMES) this.names.delete(this.names.keys().next().value as string);
     return known;
   }

@@ -133,7 +133,7 @@ export class Sessions {
       for (const topic of session.topics) this.produces(entered, topic);
     } else {
       this.consumers.set(memberKeyOf(session.group, clientId), entered);
-      this.groups.set(session.group, (this.groups.get(session.group) ?? new Set<Session>()).add(entered));
+      this.groups.getOrInsertComputed(session.group, () => new Set()).add(entered);
       for (const listener of this.groupListeners) listener(session.group);
     }
   }

@@ -71,7 +71,7 @@ export class TransactionProducers {
       if (sessions.producersOf(topic).length === 0) return void this.topics.delete(topic);
       const route = await routes.of(topic);
       for (const { brokerName } of route.queues) {
-        byBroker.set(brokerName, (byBroker.get(brokerName) ?? new Set<string>()).add(topic));
+        byBroker.getOrInsertComputed(brokerName, () => new Set()).add(topic);
       }
     };
 

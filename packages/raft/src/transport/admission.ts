@@ -46,11 +46,7 @@ export class Admission {
 
   /** The handshake for a connection to `to`. */
   hello(identity: TransportIdentity, to: NodeId): Hello {
-    let ticket = this.own.get(to);
-    if (ticket === undefined) {
-      ticket = this.host.random.bytes(TICKET_BYTES).toString('hex');
-      this.own.set(to, ticket);
-    }
+    const ticket = this.own.getOrInsertComputed(to, () => this.host.random.bytes(TICKET_BYTES).toString('hex'));
     return { ...helloTo(identity, to), ticket };
   }
 

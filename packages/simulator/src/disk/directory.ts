@@ -90,11 +90,7 @@ export class Tree {
       const changes = this.pending[index] as Change[];
       if (changes.some(({ directory, name }) => names.get(directory)?.has(name) === true)) reached.add(changes);
       if (!reached.has(changes)) continue;
-      for (const { directory, name } of changes) {
-        const known = names.get(directory);
-        if (known === undefined) names.set(directory, new Set([name]));
-        else known.add(name);
-      }
+      for (const { directory, name } of changes) names.getOrInsertComputed(directory, () => new Set()).add(name);
     }
   }
 

@@ -128,8 +128,7 @@ export class LagMeter {
 
   private inBackground(group: BoundGroup): GroupLag {
     const { clock, log } = this.core.host;
-    const entry = this.latest.get(group.name) ?? { lag: UNMEASURED, dueMs: 0 };
-    this.latest.set(group.name, entry);
+    const entry = this.latest.getOrInsert(group.name, { lag: UNMEASURED, dueMs: 0 });
     if (clock.monotonicMs() < entry.dueMs) return entry.lag;
     entry.dueMs = Infinity;
     void this.scheduler

@@ -31,9 +31,7 @@ export class CheckQueue {
   /** Takes back transactions that `serve` has passed on, in that order. They are the next of their owners. */
   putBack(halves: readonly Half[]): void {
     for (const half of halves.toReversed()) {
-      const backlog = this.backlogs.get(ownerOf(half)) ?? { halves: [], isResend: true };
-      backlog.halves.push(half);
-      this.backlogs.set(ownerOf(half), backlog);
+      this.backlogs.getOrInsert(ownerOf(half), { halves: [], isResend: true }).halves.push(half);
     }
   }
 
@@ -54,11 +52,7 @@ export class CheckQueue {
 
   /** Shortest first. */
   private add(all: Iterable<Half>, isResend: boolean): void {
-    const byOwner = new Map<Owner, Half[]>();
-    for (const half of all) {
-      const halves = byOwner.get(ownerOf(half)) ?? [];
-      if (halves.push(half) === 1) byOwner.set(ownerOf(half), halves);
-    }
+    const byOwner = Map.groupBy(all, ownerOf);
     for (const [owner, halves] of [...byOwner].sort((a, b) => a[1].length - b[1].length)) {
       if (!this.backlogs.has(owner)) this.backlogs.set(owner, { halves: halves.reverse(), isResend });
     }

@@ -67,8 +67,7 @@ export class ProducerSearch {
     if (members === undefined) return users;
     for (const member of members.values()) {
       const user = member.principal.isTrusted ? TRUSTED : member.principal.username;
-      const own = users.get(user) ?? [];
-      if (own.push(member) === 1) users.set(user, own);
+      users.getOrInsert(user, []).push(member);
     }
     this.spend(members.size / LISTED_PER_CHECK);
     this.groups.set(group, users);

@@ -258,12 +258,7 @@ export class ClientRegistry {
   }
 
   private joinedBy(peerId: number): { readonly producers: Set<string>; readonly consumers: Set<string> } {
-    let joined = this.joined.get(peerId);
-    if (joined === undefined) {
-      joined = { producers: new ChurnSet(), consumers: new ChurnSet() };
-      this.joined.set(peerId, joined);
-    }
-    return joined;
+    return this.joined.getOrInsertComputed(peerId, () => ({ producers: new ChurnSet(), consumers: new ChurnSet() }));
   }
 
   private removeProducer(group: string, peerId: number): void {

@@ -10,9 +10,8 @@ export function differingTopics({ connections }: Pick<ConsumerGroupState, 'conne
   const agreeing = new Map<string, { readonly filterHash: number | undefined; count: number }>();
   for (const { topics, filterHashes } of members) {
     for (const [index, topic] of topics.entries()) {
-      const first = agreeing.get(topic) ?? { filterHash: filterHashes[index], count: 0 };
+      const first = agreeing.getOrInsert(topic, { filterHash: filterHashes[index], count: 0 });
       if (first.filterHash === filterHashes[index]) first.count++;
-      agreeing.set(topic, first);
     }
   }
   return [...agreeing]

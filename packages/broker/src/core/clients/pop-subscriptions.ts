@@ -107,7 +107,7 @@ export class PopSubscriptions {
     const sinceMs = this.host.clock.monotonicMs() - KEEP_POP_MS;
     const topics = new Map<string, Set<string>>();
     for (const { topic, group, atMs } of this.pops.values()) {
-      if (atMs > sinceMs) topics.set(group, (topics.get(group) ?? new Set<string>()).add(topic));
+      if (atMs > sinceMs) topics.getOrInsertComputed(group, () => new Set()).add(topic);
     }
     return topics;
   }

@@ -29,8 +29,7 @@ export class HookFailures {
 
   report(hook: Named, error: unknown): void {
     const nowMs = this.host.clock.monotonicMs();
-    const failures = this.failures.get(hook) ?? { count: 0, nextLogMs: nowMs };
-    this.failures.set(hook, failures);
+    const failures = this.failures.getOrInsert(hook, { count: 0, nextLogMs: nowMs });
     failures.count += 1;
     if (nowMs < failures.nextLogMs) return;
     failures.nextLogMs = nowMs + LOG_INTERVAL_MS;

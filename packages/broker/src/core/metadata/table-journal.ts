@@ -62,11 +62,8 @@ export class TableJournal {
    */
   read(): Map<string, Journaled> {
     const found = new Map<string, Journaled>();
-    const of = (name: string): Journaled => {
-      const known = found.get(name) ?? { changes: joined(undefined, {}), fingerprints: new Set() };
-      found.set(name, known);
-      return known;
-    };
+    const of = (name: string): Journaled =>
+      found.getOrInsertComputed(name, () => ({ changes: joined(undefined, {}), fingerprints: new Set() }));
     for (const entry of this.entries()) {
       for (const [name, fingerprint] of Object.entries(entry.files ?? {})) of(name).fingerprints.add(fingerprint);
       for (const [name, patch] of Object.entries(entry.changes ?? {})) joined(of(name).changes, patch);

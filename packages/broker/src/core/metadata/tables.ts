@@ -79,8 +79,7 @@ export class Tables {
   }
 
   file(name: string): TableFile {
-    const json = this.jsonFiles.get(name) ?? new SealedFile(this.host, this.pathOf(name));
-    this.jsonFiles.set(name, json);
+    const json = this.jsonFiles.getOrInsertComputed(name, () => new SealedFile(this.host, this.pathOf(name)));
     return {
       holds: (content) => {
         const others = this.files.get(name)?.content;

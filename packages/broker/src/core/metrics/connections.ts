@@ -39,11 +39,6 @@ const clientOf = ({ language, version }: { language: string; version: number }) 
 /** Counts the occurrences of each label set. */
 function counted(all: readonly Labels[]): { labels: Labels; value: number }[] {
   const points = new Map<string, { labels: Labels; value: number }>();
-  for (const labels of all) {
-    const key = JSON.stringify(labels);
-    const known = points.get(key);
-    if (known === undefined) points.set(key, { labels, value: 1 });
-    else known.value += 1;
-  }
+  for (const labels of all) points.getOrInsert(JSON.stringify(labels), { labels, value: 0 }).value += 1;
   return [...points.values()];
 }

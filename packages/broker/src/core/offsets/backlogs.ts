@@ -45,7 +45,7 @@ export class Backlogs {
     this.unstartedRoom = this.limit(MAX_UNSERVED_QUEUES);
     this.popped = core.popSubscriptions.poppedTopics();
     for (const { group, topic } of readersElsewhere) {
-      this.readElsewhere.set(group, (this.readElsewhere.get(group) ?? new Set<string>()).add(topic));
+      this.readElsewhere.getOrInsertComputed(group, () => new Set()).add(topic);
     }
   }
 

@@ -43,8 +43,7 @@ export class BroadcastRestarts {
       for (const [{ group, messageModel, connections }, topic] of readersOf(deps, [deleted])) {
         if (messageModel !== 'BROADCASTING') continue;
         for (const { peer } of connections.values()) {
-          const pairs = this.restarted.get(peer) ?? new Map<string, Set<number>>();
-          this.restarted.set(peer, pairs.set(`${topic}@${group}`, new Set()));
+          this.restarted.getOrInsertComputed(peer, () => new Map()).set(`${topic}@${group}`, new Set());
         }
       }
     });

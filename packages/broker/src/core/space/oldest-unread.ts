@@ -32,11 +32,9 @@ export async function findOldestUnread(core: BrokerCore, knowsMembers: boolean):
     const offset = core.store.logOffsetOf(queueName, queueId, next);
     const isAbandoned = knowsMembers && hasLetMessagesExpire(core, position, offset, isUnsubscribed);
     if (offset === Infinity && !isAbandoned) return;
-    const key = `${topic}@${group}`;
-    const backlog = backlogs.get(key) ?? { oldest: NOTHING_OWED, isAbandoned };
+    const backlog = backlogs.getOrInsert(`${topic}@${group}`, { oldest: NOTHING_OWED, isAbandoned });
     backlog.oldest = older(backlog.oldest, owedTo(offset, queueName === topic ? 'group' : 'lite-group', position));
     backlog.isAbandoned ||= isAbandoned;
-    backlogs.set(key, backlog);
   };
   await core.store.reads.forEach(readerPositions(core), (position) => examine(position, false));
   // A rollback of an application can drop a subscription for a while.

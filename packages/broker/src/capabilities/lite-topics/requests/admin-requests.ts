@@ -37,7 +37,7 @@ function routeTopicRequests(service: LiteService): void {
     const groupMeta = new Map<string, string[]>();
     let offsetTableSize = 0;
     for (const { parent, name } of catalog.groups()) {
-      groupMeta.set(parent, [...(groupMeta.get(parent) ?? []), name]);
+      groupMeta.getOrInsert(parent, []).push(name);
       offsetTableSize += catalog.count(`${parent}@${name}`);
     }
     return reply(

@@ -73,9 +73,7 @@ const keyOf = (topic: string, group: string): string => `${topic}@${group}`;
 
 export function writeModes(modes: Iterable<RequestMode>): RequestModesJson {
   const topics = new Map<string, Map<string, RequestMode>>();
-  for (const mode of modes) {
-    topics.set(mode.topic, (topics.get(mode.topic) ?? new Map<string, RequestMode>()).set(mode.consumerGroup, mode));
-  }
+  for (const mode of modes) topics.getOrInsert(mode.topic, new Map()).set(mode.consumerGroup, mode);
   const rows = [...topics].map(([topic, groups]) => [topic, Object.fromEntries(groups)] as const);
   return { messageRequestModeMap: Object.fromEntries(rows) };
 }

@@ -2,12 +2,11 @@
 // covers a guarantee if its name starts with the number from the deployment guide (`G7: ...`) or with comma-separated
 // names of known losses (`cut-off-master: ...`). The sentences are written by hand, in the pages.
 import { readFileSync, writeFileSync } from 'node:fs';
-import { posix } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join, posix } from 'node:path';
 import { formatted } from '../support/formatted.mjs';
 import { sourceFiles } from '../support/source-files.mjs';
 
-const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+const ROOT = join(import.meta.dirname, '../..');
 export const PAGES = ['docs/evaluation/testing.md', 'docs/zh/evaluation/testing.md'];
 /** The notes on RocketMQ that define the guarantees. */
 const SOURCES = ['docs/protocol/deployment-guide.md', 'docs/protocol/known-losses.md'];
@@ -48,7 +47,7 @@ export function testsByName() {
   const found = new Map();
   for (const file of files) {
     for (const { name, title } of heldBy(read(file), file.endsWith('.txt'))) {
-      found.set(name, [...(found.get(name) ?? []), { file, title }]);
+      found.getOrInsert(name, []).push({ file, title });
     }
   }
   return found;
@@ -73,7 +72,7 @@ export async function withTests(path, tests) {
   return formatted(path, page);
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (import.meta.main) {
   const tests = testsByName();
   for (const path of PAGES) writeFileSync(`${ROOT}/${path}`, await withTests(path, tests));
   const missing = guaranteeNames().filter((name) => !tests.has(name));

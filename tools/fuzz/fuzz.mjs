@@ -1,10 +1,9 @@
 // Fuzzes all decoders and listeners with 10,000,000 inputs: npx nx fuzz tools [-- INPUTS [SPEC...]]. FUZZ_SEED sets the
 // seed. Each input must be accepted or rejected within 50 ms of CPU time, with the heap limited to 512 MB.
 import { spawnSync } from 'node:child_process';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '../..');
+const root = join(import.meta.dirname, '../..');
 
 /** Specs that read FUZZ, with each test's share of 1,000 inputs. Decoders are about 100 times faster than listeners. */
 const specs = {

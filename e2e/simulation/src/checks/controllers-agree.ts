@@ -69,7 +69,6 @@ function compare<Key, Value>(
   to: History,
 ): void {
   if (value === undefined) return;
-  const before = known.get(key);
-  if (before === undefined) known.set(key, value);
-  else if (before !== value) to.violations.push(`two ${what}: ${before} and ${value}`);
+  const before = known.getOrInsert(key, value);
+  if (before !== value) to.violations.push(`two ${what}: ${before} and ${value}`);
 }

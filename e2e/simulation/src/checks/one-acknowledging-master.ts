@@ -21,10 +21,8 @@ export const oneAcknowledgingMaster: Check = {
     const wrong: string[] = [];
     const firstByEpoch = new Map<number, BrokerAck>();
     for (const ack of history.brokerAcks) {
-      const first = firstByEpoch.get(ack.epoch);
-      if (first === undefined) {
-        firstByEpoch.set(ack.epoch, ack);
-      } else if (first.broker !== ack.broker) {
+      const first = firstByEpoch.getOrInsert(ack.epoch, ack);
+      if (first.broker !== ack.broker) {
         wrong.push(`${first.broker} and ${ack.broker} both acknowledged in epoch ${ack.epoch}`);
       }
     }

@@ -26,7 +26,5 @@ const texts = new WeakMap<ReplicaGroupState, string>();
 
 function textOf(set: ReplicaGroupState | undefined): string {
   if (set === undefined) return 'no group';
-  const text = texts.get(set) ?? JSON.stringify({ ...set, members: [...set.replicas.entries()] });
-  texts.set(set, text);
-  return text;
+  return texts.getOrInsertComputed(set, () => JSON.stringify({ ...set, members: [...set.replicas.entries()] }));
 }

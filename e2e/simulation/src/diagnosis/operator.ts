@@ -127,9 +127,7 @@ export class Operator {
     const { master, world } = this.environment.cluster;
     const end = service?.core.group.state().role === 'slave' ? service.store.log.maxOffset() : 0;
     if (end === 0 || end >= (master?.service?.store.log.minOffset() ?? 0)) return false;
-    const key = `${name} ${end}`;
-    const sinceMs = this.expiredSinceMs.get(key) ?? world.now();
-    this.expiredSinceMs.set(key, sinceMs);
+    const sinceMs = this.expiredSinceMs.getOrInsert(`${name} ${end}`, world.now());
     // A classic slave never starts over.
     return service?.replication === undefined || world.now() - sinceMs >= START_OVER_MS;
   }

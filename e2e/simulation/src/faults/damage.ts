@@ -66,7 +66,7 @@ export function filesByKind(files: Files): Map<FileKind, string[]> {
     }
     const kind = kinds.find((one) => FILE_KINDS[one].test(path));
     if (kind === undefined) throw new Error(`unknown kind of file: ${path}`);
-    found.set(kind, [...(found.get(kind) ?? []), ROOT + path]);
+    found.getOrInsert(kind, []).push(ROOT + path);
   };
   visit('');
   return found;

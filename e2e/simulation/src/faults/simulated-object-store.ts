@@ -32,9 +32,7 @@ export class SimulatedObjectStore {
 
   /** The one object store of a world. */
   static of(world: World): SimulatedObjectStore {
-    const store = stores.get(world) ?? new SimulatedObjectStore(world);
-    stores.set(world, store);
-    return store;
+    return stores.getOrInsertComputed(world, () => new SimulatedObjectStore(world));
   }
 
   /** Connects a process. Its requests still take effect if it is killed. */

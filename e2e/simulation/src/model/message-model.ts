@@ -131,8 +131,7 @@ export class GroupModel {
       context.disruptions.since(message.sentMs - CLOCK_CATCH_UP_MS, 'clock');
     if (context.now() < message.notBeforeMs && !hasClockMoved()) fail('too early');
 
-    const consumption = this.consumptions.get(message) ?? newConsumption(message);
-    this.consumptions.set(message, consumption);
+    const consumption = this.consumptions.getOrInsertComputed(message, newConsumption);
     const duplicates = consumption.deliveries++ - consumption.failures;
     const allowed = duplicates > 0 ? this.allowedDuplicates(consumption) : 0;
     if (duplicates > allowed) fail(`again: duplicate ${duplicates}, but faults explain only ${allowed}`);

@@ -20,7 +20,7 @@ export type JavaArtifacts =
   | 'spring-boot-starter-2.3.6'
   | 'spring-cloud-stream-2023.0.3.3'
   | StoreArtifacts;
-export type StoreArtifacts = 'store-5.4.0' | 'store-4.9.7';
+export type StoreArtifacts = 'store-5.5.1' | 'store-5.4.0' | 'store-4.9.7';
 
 /**
  * The programs of e2e/programs/java/programs, and of the folders store, grpc, spring* and admin for their artifacts.
@@ -145,7 +145,8 @@ function sourcesFor(artifacts: JavaArtifacts): string[] {
   }
   if (artifacts.startsWith('spring-')) return [...ground, ...filesIn('spring'), ...filesIn(artifacts)];
   if (!artifacts.startsWith('store-')) return [...filesIn('programs'), ...filesIn('rounds')];
-  return [...ground, ...filesIn('store'), ...filesIn(artifacts)];
+  // The stores of one major version share their files, as in `store-5`.
+  return [...ground, ...filesIn('store'), ...filesIn(artifacts.slice(0, artifacts.indexOf('.')))];
 }
 
 /**

@@ -14,6 +14,8 @@ import { interopSuite } from '../../harness/jest/interop-suite';
 
 const MESSAGES = 20_000;
 
+const CLIENTS = ['client-5.5.1', 'client-5.4.0', 'client-4.9.8'] as const;
+
 interopSuite('G19: the official Java client', ['jdk', 'maven'], () => {
   let directory: string;
   let cluster: Cluster;
@@ -27,7 +29,7 @@ interopSuite('G19: the official Java client', ['jdk', 'maven'], () => {
   beforeAll(async () => {
     directory = await temporaryDirectory('java-client');
     // compiled before anything is timed
-    for (const artifacts of ['client-5.4.0', 'client-4.9.8'] as const) await client(artifacts);
+    for (const artifacts of CLIENTS) await client(artifacts);
     cluster = await openCluster({
       directory: join(directory, 'cluster'),
       brokerProperties: { allAckInSyncStateSet: 'false' },
@@ -39,17 +41,14 @@ interopSuite('G19: the official Java client', ['jdk', 'maven'], () => {
     await removeTemporaryDirectory(directory);
   });
 
-  it.each(['client-5.4.0', 'client-4.9.8'] as const)(
-    'loses nothing acknowledged when the master is killed (%s)',
-    async (artifacts) => {
-      const topic = `java-${artifacts.replaceAll('.', '-')}`;
-      await cluster.createTopic(topic, 4);
-      const plan = { topic, messages: MESSAGES, ratePerSecond: 2000, restartAfterMs: 2000 };
-      const outcome = await runFailover(cluster, await client(artifacts), plan);
-      reportMeasurements('java-client', outcome);
-      expectNothingLost(outcome, MESSAGES);
-    },
-  );
+  it.each(CLIENTS)('loses nothing acknowledged when the master is killed (%s)', async (artifacts) => {
+    const topic = `java-${artifacts.replaceAll('.', '-')}`;
+    await cluster.createTopic(topic, 4);
+    const plan = { topic, messages: MESSAGES, ratePerSecond: 2000, restartAfterMs: 2000 };
+    const outcome = await runFailover(cluster, await client(artifacts), plan);
+    reportMeasurements('java-client', outcome);
+    expectNothingLost(outcome, MESSAGES);
+  });
 
   it('auto-creates a topic on the first send', async () => {
     const java = await client('client-5.4.0');

@@ -212,6 +212,7 @@ interopSuite("stores of RocketMQ's and of ours, opened by each other", ['jdk', '
     new StorePlanBuilder(seed).build(make !== 'store-4.9.7');
 
   it.each<[StoreImplementation, object]>([
+    ['store-5.5.1', {}],
     ['store-5.4.0', { enabledAppendPropCRC: 'true' }],
     ['store-4.9.7', {}],
     ...(LONG ? [['store-5.4.0', {}] as [StoreImplementation, object]] : []),
@@ -246,6 +247,8 @@ interopSuite("stores of RocketMQ's and of ours, opened by each other", ['jdk', '
   it.each<[StoreImplementation, StoreImplementation]>([
     ['store-5.4.0', 'store-5.4.0'],
     ['ours', 'store-5.4.0'],
+    ['store-5.5.1', 'store-5.5.1'],
+    ['ours', 'store-5.5.1'],
     ...(LONG ? KILLED_LONG : []),
   ])('%s was killed while it wrote; we and %s read all that it acknowledged', async (writer, java) => {
     const store = fresh();

@@ -10,7 +10,7 @@ import org.apache.rocketmq.store.DefaultMessageStore;
 import org.apache.rocketmq.store.config.MessageStoreConfig;
 import org.apache.rocketmq.store.stats.BrokerStatsManager;
 
-/** What differs between the stores of RocketMQ 4.9 and 5: this is 5.4.0. */
+/** What differs between the stores of RocketMQ 4.9 and 5: this is 5. */
 final class Version {
     /** Whether the store itself moves a message with a DELAY to the topic of the delayed ones; in 5 the broker does. */
     static final boolean STORE_MOVES_DELAYED = false;

@@ -37,7 +37,7 @@ const roundTrip = (topic) =>
   );
 
 describe('examples', () => {
-  cpSync(join(ROOT, 'examples'), directory, { recursive: true });
+  cpSync(join(ROOT, 'examples'), directory, { recursive: true, force: false });
   const example = (name) => node(`${name}.mjs`, `${name}-data`);
 
   it('order-service', async () => {

@@ -1,6 +1,8 @@
 // Builds the documentation site into tools/site/dist/html: node tools/site/run.mjs [--serve]
 import { execSync } from 'node:child_process';
+import { once } from 'node:events';
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { BASE, HTML, SITE } from './paths.mjs';
@@ -19,13 +21,13 @@ const { buildSite } = await import('./build.mjs');
 await buildSite();
 
 if (values.serve) {
-  const { preview } = await import('vite');
-  const server = await preview({
-    root: SITE,
-    base: BASE,
-    appType: 'mpa',
-    build: { outDir: HTML },
-    preview: { host: '127.0.0.1' },
+  // VitePress's own server would listen on all interfaces.
+  const { default: sirv } = await import('sirv');
+  const serveFile = sirv(HTML, { dev: true });
+  const server = createServer((request, response) => {
+    request.url = request.url.replace(BASE, '/');
+    serveFile(request, response);
   });
-  console.log(`Serving ${server.resolvedUrls.local[0]} until Ctrl-C`);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  console.log(`Serving http://127.0.0.1:${server.address().port}${BASE} until Ctrl-C`);
 }

@@ -1,6 +1,9 @@
 const CONCURRENCY = 16;
 
-/** Maps in order, with a bounded number of requests in flight. Rejects with the first failure. */
+/**
+ * Maps in order, with a bounded number of requests in flight. Rejects with the first failure, after which some items
+ * may never be mapped.
+ */
 export async function mapLimited<T, R>(
   items: Iterable<T>,
   map: (item: T) => Promise<R>,

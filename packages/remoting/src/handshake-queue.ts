@@ -4,7 +4,8 @@ import { RemotingError } from './errors';
 const HANDSHAKES_LIMIT = declareLimit('tlsHandshakes');
 
 /**
- * With mutual TLS, a new connection costs a server up to 30 ms. So many fit into a connect timeout on a busy machine.
+ * With mutual TLS, a new connection has cost a server up to 30 ms. So many fit into a connect timeout on a
+ * busy machine.
  */
 const MAX_RUNNING = 16;
 /** Longer than a connect timeout. */

@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { E2E_ROOT, withTemporaryDirectory } from './paths';
@@ -13,8 +14,9 @@ const missingWith = (tool: Tool, command: string, script: string) =>
 
 const python = readFileSync(join(E2E_ROOT, '../.python-version'), 'utf8').trim();
 
-// The check needs Bash and GNU sort.
-(process.platform === 'linux' ? describe : describe.skip)('the version of a toolchain, on Linux', () => {
+const hasShellTools = spawnSync('bash', ['-c', 'sort --version-sort /dev/null']).status === 0;
+
+(hasShellTools ? describe : describe.skip)('the version of a toolchain (needs Bash and GNU sort)', () => {
   afterEach(() => jest.restoreAllMocks());
 
   it.each([

@@ -9,6 +9,7 @@ import { subcommand } from '../cli/subcommand';
 import { counted } from '../output/counted';
 import { ImportRun } from './import-run';
 import { readLines } from './read-lines';
+import { standardInput } from './standard-input';
 
 const CHUNK_BYTES = 1 << 20;
 
@@ -49,7 +50,7 @@ function open(file: string | undefined): Readable {
   if (file === undefined && process.stdin.isTTY) {
     throw new ClientError('BAD_OPTION', 'expected an export, but found a terminal', { hint: 'name a file with -f' });
   }
-  if (file === undefined || file === '-') return process.stdin;
+  if (file === undefined || file === '-') return standardInput();
   try {
     if (statSync(file).isDirectory()) throw new Error('it is a directory');
     return createReadStream(file, { fd: openSync(file, 'r'), highWaterMark: CHUNK_BYTES });

@@ -14,6 +14,9 @@ import { countTests } from './test-counts.mjs';
 /** Only catches hangs: a loaded machine can be seven times slower. */
 const HUNG_MINUTES = 75;
 
+/** So much of a failed step's output is repeated at the end, because CI services keep only the end of a long log. */
+const REPEATED_LINES = 120;
+
 const env = { ...process.env, CI: 'true', BATONMQ_E2E_REQUIRED: '1', FORCE_COLOR: '0' };
 
 /** Each command has its own process group, so that it can be stopped with all its children. */
@@ -84,7 +87,7 @@ async function attempt({ name, command }, stop) {
   const failure = stop.aborted ? 'hung, and was stopped' : `failed with code ${code}`;
   const seconds = Math.round((performance.now() - startMs) / 1000);
   console.log(`${output}\n=== ${name}: ${ok ? 'ok' : failure} after ${seconds} s`);
-  return { ok, passed, failed };
+  return { ok, passed, failed, output };
 }
 
 /** Runs steps. Each step counts as one test, in addition to the tests that it reports. */
@@ -92,6 +95,8 @@ export class Runner {
   passed = 0;
   failed = 0;
   failedSteps = [];
+  /** The last lines of each failed step. */
+  failureReports = [];
   /** Failed or hung, and passed when repeated. */
   flakySteps = [];
   /** The elapsed seconds of each step, including its repetition. */
@@ -111,17 +116,24 @@ export class Runner {
     const startMs = performance.now();
     const first = await attempt(step, this.timeout(limitMs));
     const isRepeated = !first.ok && step.mayRepeat;
-    const { ok, passed, failed } = isRepeated ? await attempt(step, this.timeout(limitMs)) : first;
+    const { ok, passed, failed, output } = isRepeated ? await attempt(step, this.timeout(limitMs)) : first;
     this.secondsByStep.set(step.name, Math.round((performance.now() - startMs) / 1000));
     this.passed += passed + (ok ? 1 : 0);
     this.failed += failed + (ok ? 0 : 1);
-    if (!ok) this.failedSteps.push(step.name);
-    else if (isRepeated) this.flakySteps.push(step.name);
+    if (!ok) {
+      this.failedSteps.push(step.name);
+      this.failureReports.push(
+        [`=== ${step.name} ended with:`, ...output.split('\n').slice(-REPEATED_LINES)].join('\n'),
+      );
+    } else if (isRepeated) {
+      this.flakySteps.push(step.name);
+    }
     return ok;
   }
 
   /** Prints the totals and sets the exit code. */
   finish() {
+    for (const report of this.failureReports) console.log(report);
     const durations = [...this.secondsByStep].map(([name, seconds]) => `${name} ${seconds}`);
     printList('Seconds', durations);
     printList('Flaky (failed, then passed)', this.flakySteps);

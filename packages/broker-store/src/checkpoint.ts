@@ -49,6 +49,7 @@ export class Checkpoint {
   private readonly saved = Buffer.alloc(FILE_BYTES);
   private readonly confirmBytes = Buffer.alloc(8);
   private syncing: Promise<void> | undefined;
+  private isConfirmOffsetDue = false;
 
   constructor(
     private readonly host: Pick<Host, 'files' | 'checksums'>,
@@ -99,8 +100,8 @@ export class Checkpoint {
 
   /** Waits for the previous save, then writes and syncs the file if any value changed. @throws HostError */
   async save(): Promise<void> {
-    // A failure of the previous sync is reported to its own caller.
-    await this.syncing?.catch(() => {});
+    do await this.whenIdle();
+    while (this.syncing !== undefined);
 
     const next = Buffer.alloc(USED_BYTES);
     writeInt64(next, this.logTimestamp, 0);
@@ -118,9 +119,8 @@ export class Checkpoint {
     this.file.writeSync(this.saved, 0, USED_BYTES, 0);
 
     this.unsynced = false;
-    this.syncing = this.file.datasync();
     try {
-      await this.syncing;
+      await this.sync(this.file);
     } catch (error) {
       // The same values must be written again.
       this.unsynced = true;
@@ -133,7 +133,7 @@ export class Checkpoint {
 
   /**
    * Writes the confirm offset without syncing. This is cheap enough for every tick, and keeps visible messages visible
-   * after a process crash.
+   * after a process crash. During a sync it is put off, because the write could then wait for the disk.
    * @throws HostError
    */
   writeConfirmOffset(offset: number): void {
@@ -141,21 +141,42 @@ export class Checkpoint {
     this.confirmOffset = offset;
     this.confirmHigh = Math.max(this.confirmHigh, offset);
     this.unsynced = true;
+    this.isConfirmOffsetDue = true;
+    if (this.syncing === undefined) this.writeDueConfirmOffset();
+  }
+
+  private writeDueConfirmOffset(): void {
+    if (!this.isConfirmOffsetDue) return;
+    this.isConfirmOffsetDue = false;
     this.file ??= this.openFile();
     const bytes = this.confirmBytes;
-    writeInt64(bytes, offset, 0);
+    writeInt64(bytes, this.confirmOffset, 0);
     this.file.writeSync(bytes, 0, 8, 32);
+  }
+
+  private sync(file: OpenFile): Promise<void> {
+    this.syncing = file.datasync().finally(() => {
+      this.syncing = undefined;
+      if (this.file === file) this.writeDueConfirmOffset();
+    });
+    return this.syncing;
+  }
+
+  /** A failure of the sync in flight is reported to its own caller. */
+  private async whenIdle(): Promise<void> {
+    await this.syncing?.catch(() => {});
   }
 
   /** Call and await before the log files below `offset` are deleted. Calls must not overlap. @throws HostError */
   async raiseLogStart(offset: number): Promise<void> {
     this.nextLogStart = offset;
     try {
+      while (this.syncing !== undefined) await this.whenIdle();
       this.encodeOurs(this.saved);
       this.unsynced = true;
       this.file ??= this.openFile();
       this.file.writeSync(this.saved, OURS_AT, USED_BYTES - OURS_AT, OURS_AT);
-      await this.file.datasync();
+      await this.sync(this.file);
     } finally {
       this.logStart = offset;
       this.nextLogStart = undefined;

@@ -88,7 +88,7 @@ export class ReplicaLog {
     return this.commitLog.min;
   }
 
-  /** End of the log, including puts that will be written at the end of this tick. */
+  /** End of the log, including appends that will be written at the end of this tick, or of the sync in flight. */
   maxOffset(): number {
     return this.commitLog.end;
   }
@@ -213,7 +213,7 @@ export class ReplicaLog {
   }
 
   /**
-   * Validates replicated bytes and writes them immediately, without syncing. `offset` must be the log end unless the
+   * Validates replicated bytes and appends them, without syncing. `offset` must be the log end unless the
    * log is empty.
    * @throws StoreError OFFSET_MISMATCH, INVALID_RECORD, FORMAT_UNKNOWN, STORE_FAILED; HostError
    */
@@ -238,7 +238,7 @@ export class ReplicaLog {
 
   /** Makes everything that has been put and appended durable. @throws StoreError STORE_FAILED */
   sync(): Promise<void> {
-    this.commitLog.writePending();
+    this.commitLog.writeUnlessHeld();
     return this.hooks.settle();
   }
 
@@ -308,6 +308,7 @@ export class ReplicaLog {
    */
   async truncate(offset: number): Promise<void> {
     const { commitLog } = this;
+    if (this.hasHeldAppends) await this.hooks.settle();
     commitLog.writePending();
     if (offset === commitLog.end) return this.hooks.settle();
     this.scanner.cursor.reset();
@@ -323,8 +324,14 @@ export class ReplicaLog {
     await this.truncateUnchecked(offset, () => this.hooks.backUp(offset));
   }
 
+  /** Writing them now could block the event loop; see `CommitLog.holdsWrites`. */
+  private get hasHeldAppends(): boolean {
+    return this.commitLog.holdsWrites && this.commitLog.end > this.commitLog.writtenEnd;
+  }
+
   /** End of the last complete record, scanning from the lower of the dispatched offset and `atMost`. */
   private endOfWholeRecords(atMost: number): number {
+    if (this.hasHeldAppends) this.commitLog.writePending();
     const from = Math.max(this.commitLog.min, Math.min(this.dispatcher.position, atMost));
     return this.scan(from, this.commitLog.end, () => {});
   }
@@ -371,6 +378,7 @@ export class ReplicaLog {
 
   /** Truncates the log after its last complete record. @returns the new end */
   async truncateIncompleteTail(): Promise<number> {
+    if (this.hasHeldAppends) await this.hooks.settle();
     this.commitLog.writePending();
     const end = Math.min(this.endOfWholeRecords(Infinity), this.commitLog.end);
     if (end < this.commitLog.end) await this.truncateUnchecked(end);

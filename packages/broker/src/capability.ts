@@ -16,6 +16,11 @@ export interface LifecycleHooks {
   /** Called on every replica after the store has started. */
   start?(): void | Promise<void>;
   /**
+   * Called before `lead`, when the confirmed log is dispatched, to read what `lead` needs without blocking on the disk.
+   * @internal
+   */
+  beforeLead?(scope: Scope): Promise<void>;
+  /**
    * Called on becoming master, and again for each new epoch. If any hook throws, all are retried.
    * @param scope ends before the next `lead` or `follow`. Give it every timer, listener and wait that acts as master.
    */

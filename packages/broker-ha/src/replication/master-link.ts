@@ -59,6 +59,7 @@ export class MasterLink {
   private reported = -1;
   /** The master's log end at the handshake; Infinity once it has been reached. */
   private catchUpEnd = Infinity;
+  private receivedEnd = -Infinity;
   private masterConfirm = -1;
   /**
    * Below this offset, the slave is catching up: the master had confirmed those bytes when the transfer began, or is
@@ -213,6 +214,7 @@ export class MasterLink {
     const { log, connection, backlogEnd = 0 } = this;
     if (offset < backlogEnd) appendBacklog(log, connection, offset, bytes, this.options.masterStart);
     else log.append(offset, bytes);
+    this.receivedEnd = offset + bytes.length;
     this.rate.add(bytes.length);
   }
 
@@ -262,6 +264,9 @@ export class MasterLink {
       this.close(
         new HaError('HA_PROTOCOL', `no data received from the master for ${Math.round(now - this.lastReadMs)} ms`),
       );
+    } else if (this.log.maxOffset() < this.receivedEnd) {
+      // The master sends those bytes again only on a new connection.
+      this.close(new HaError('HA_PROTOCOL', `a failed write has discarded the log after ${this.log.maxOffset()}`));
     } else if (this.state === 'transfer' && now - this.lastWriteMs > this.options.heartbeatMs / 2) {
       this.report();
     }

@@ -99,7 +99,7 @@ export class Cleaner {
     private readonly reads: BackgroundReads,
   ) {
     this.holds = new RetentionHolds(host.timers, reads);
-    this.gauge = new DiskGauge(host, options);
+    this.gauge = new DiskGauge(host, options, log);
     this.expiryClock = new ExpiryClock(host.clock);
   }
 

@@ -11,6 +11,7 @@ export class DiskGauge {
   constructor(
     private readonly host: Pick<Host, 'files' | 'clock'>,
     private readonly options: ResolvedOptions,
+    private readonly log: { readonly isOutOfSpace: boolean },
   ) {}
 
   /** The usage that `df` shows. */
@@ -18,8 +19,9 @@ export class DiskGauge {
     return this.measure(usedRatio);
   }
 
-  /** The usage that is compared with the limits; see `effectiveRatio`. */
+  /** The usage that is compared with the limits; see `effectiveRatio`. A log that cannot grow counts as a full disk. */
   effective(): number {
+    if (this.log.isOutOfSpace) return 1;
     const ratio = this.measure((usage) => effectiveRatio(usage, this.options.diskSpaceSufficientBytes));
     this.last = { ratio, atMs: this.host.clock.monotonicMs() };
     return ratio;
@@ -27,7 +29,8 @@ export class DiskGauge {
 
   /** Like `effective`, but up to a second old, for callers that ask often. */
   recent(): number {
-    return this.host.clock.monotonicMs() - this.last.atMs < RECENT_MS ? this.last.ratio : this.effective();
+    const isRecent = this.host.clock.monotonicMs() - this.last.atMs < RECENT_MS;
+    return isRecent && !this.log.isOutOfSpace ? this.last.ratio : this.effective();
   }
 
   /**

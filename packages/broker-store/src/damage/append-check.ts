@@ -114,10 +114,9 @@ export class AppendCheck {
     const whole = this.scratch.subarray(0, size);
     const inLog = Math.min(size, offset - at);
     for (let done = 0; done < inLog;) {
-      const part = this.log.borrow(at + done, inLog - done);
-      if (part === undefined) throw invalid(at, 'its start cannot be read back');
-      done += part.bytes.copy(whole, done);
-      part.release?.();
+      const count = this.log.copyAppended(whole, done, at + done, inLog - done);
+      if (count === 0) throw invalid(at, 'its start cannot be read back');
+      done += count;
     }
     bytes.copy(whole, inLog);
     return whole;

@@ -11,6 +11,8 @@ import { nextIndexName } from './index-name';
 /** How far a query looks ahead when it needs a load. The average chain of a full file has four entries. */
 const FILES_PER_LOAD = 16;
 const STEPS_PER_LOAD = 16;
+/** What a clean shutdown leaves free for the next start. */
+const SPARE_BYTES = 1 << 20;
 const SPACE = 0x20;
 const YEAR_MS = 365 * 24 * 3_600_000;
 
@@ -373,13 +375,24 @@ export class IndexService implements RecordIndexer {
     if (file !== undefined) this.host.files.remove(file.path);
   }
 
-  /** Writes and syncs the active file on clean shutdown, so that the next start needs no rebuild. */
-  async close(): Promise<void> {
+  /**
+   * Writes and syncs the active file on clean shutdown, so that the next start needs no rebuild. Its slots take 20 MB,
+   * which could leave a small disk too full for that start. They are then left out, and are rebuilt as after a crash.
+   * @returns false if they were left out
+   */
+  async close(): Promise<boolean> {
     const last = this.list.at(-1);
-    if (last === undefined || this.hasFailed) return;
+    if (last === undefined || this.hasFailed) return true;
+    const { unwrittenSlotBytes: bytes } = last;
+    if (bytes > 0 && this.host.files.diskUsage(this.directory).availableBytes < bytes + SPARE_BYTES) {
+      await this.sync();
+      return false;
+    }
+
     await Promise.all([last.seal(), this.sealing]);
     await this.syncDirectories();
     this.savedTimestamp = Math.max(this.savedTimestamp, last.endTimestamp);
+    return true;
   }
 
   closeFiles(): void {

@@ -1,4 +1,4 @@
-import { errorFields, textOf, type Files, type Logger } from '@batonmq/host';
+import { codeOf, errorFields, textOf, type Files, type Logger } from '@batonmq/host';
 import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message';
 import { StoreError } from '../errors';
 import { FileSeries } from '../file-series';
@@ -13,6 +13,8 @@ const MAX_RESERVED_BYTES = 8 << 20;
 
 /** Buffered bytes above which the write happens immediately instead of at the end of the tick. */
 const MAX_PENDING_BYTES = 8 << 20;
+/** The same while writes are held. Beyond it, waiting for the disk is better than running out of memory. */
+const MAX_HELD_BYTES = 64 << 20;
 const MAX_OPEN_FILES = 32;
 
 export interface CommitLogOptions {
@@ -43,6 +45,13 @@ export class CommitLog {
   memoryBytes = Infinity;
   /** Set from a failure to create the next file until an attempt succeeds, or a truncation makes room again. */
   creationFailure: string | undefined;
+  /**
+   * While this is set, appends stay in the tail cache. On btrfs, and on a device that needs stable pages, a write to a
+   * file that is being synced waits for the disk, and so would the event loop.
+   */
+  holdsWrites = false;
+  /** Whether the last write, or creation of a file, found no space. A quota does not show in the disk's usage. */
+  isOutOfSpace = false;
   private readonly open: OpenFiles;
   private readonly cache: TailCache;
   private endOffset = 0;
@@ -94,6 +103,7 @@ export class CommitLog {
   openAt(end: number): void {
     this.cache.clear();
     this.creationFailure = undefined;
+    this.isOutOfSpace &&= this.failure !== undefined;
     this.endOffset = end;
     this.written = end;
   }
@@ -110,6 +120,7 @@ export class CommitLog {
       hint: 'the store rejects writes until the disk recovers',
       cause,
     });
+    this.isOutOfSpace = codeOf(cause) === 'DISK_FULL';
     this.hasDiscarded = this.endOffset > this.written;
     this.endOffset = this.written;
     this.cache.truncateTo(this.written);
@@ -120,6 +131,7 @@ export class CommitLog {
   /** Clears the failure. Requires that all written data is synced and followed by zeros. */
   clearFailure(): void {
     this.failure = undefined;
+    this.isOutOfSpace = false;
     this.unsynced.clear();
   }
 
@@ -133,13 +145,23 @@ export class CommitLog {
     const offsetInFile = this.endOffset % fileSize;
     if (offsetInFile === 0) this.ensureFile();
     else if (bytes + BLANK_BYTES > fileSize - offsetInFile) this.roll(fileSize - offsetInFile);
-    if (this.endOffset - this.written > MAX_PENDING_BYTES) this.writePending();
+    if (this.endOffset - this.written > MAX_PENDING_BYTES) this.writeUnlessHeld();
     return this.cache.reserveAt(this.endOffset, bytes);
   }
 
   advance(segment: Segment, bytes: number): void {
     segment.used += bytes;
     this.endOffset += bytes;
+  }
+
+  /** Puts are rejected while the log is out of space, so they cannot show that a file can be created again. */
+  retryCreation(): void {
+    if (!this.isOutOfSpace || this.failure !== undefined) return;
+    try {
+      this.ensureFile();
+    } catch {
+      // `creationFailure` has the reason.
+    }
   }
 
   private ensureFile(): void {
@@ -164,9 +186,11 @@ export class CommitLog {
         this.logger.error({ ...errorFields(error) }, 'cannot create the next commit log file; rejecting writes');
       }
       this.creationFailure = textOf(error);
+      this.isOutOfSpace = !isFirst && codeOf(error) === 'DISK_FULL';
       throw error;
     }
     this.creationFailure = undefined;
+    this.isOutOfSpace = false;
     this.isFirstFileUnsynced ||= isFirst;
     // The next `sync` repeats this, and reports a failure.
     if (this.series.hasProvisional && !isNaming) this.nameProvisionalFiles().catch(() => {});
@@ -203,15 +227,14 @@ export class CommitLog {
   }
 
   /**
-   * Appends replicated bytes and writes them immediately, so they can be acknowledged in the same tick. An empty log
+   * Appends replicated bytes and writes them immediately, unless writes are held. An empty log
    * starts with the file that contains `offset`.
    * @param validate called if the bytes fit; throws to reject them, or returns the range of the records that begin in
    * them
    * @throws StoreError OFFSET_MISMATCH, STORE_FAILED; HostError
    */
   appendRaw(offset: number, bytes: Buffer, validate: () => { from: number; to: number }): void {
-    if (this.failure !== undefined) throw this.failure;
-    this.writePending();
+    this.writeUnlessHeld();
     if (this.series.first === undefined) {
       this.openAt(offset);
       this.createFile(this.series.startOf(offset));
@@ -235,7 +258,7 @@ export class CommitLog {
     // Dispatch would have to read a record that spans two segments back from the file.
     if (to > from && to - from <= MAX_RESERVED_BYTES) this.cache.reserveAt(from, to - from);
     this.cacheRaw(bytes, from - offset, bytes.length);
-    this.writePending();
+    this.writeUnlessHeld();
   }
 
   private cacheRaw(bytes: Buffer, start: number, end: number): void {
@@ -245,6 +268,12 @@ export class CommitLog {
       this.advance(segment, count);
       at += count;
     }
+  }
+
+  /** Like `writePending`, but see `holdsWrites`. @throws StoreError STORE_FAILED */
+  writeUnlessHeld(): void {
+    if (this.failure !== undefined) throw this.failure;
+    if (!this.holdsWrites || this.endOffset - this.written > MAX_HELD_BYTES) this.writePending();
   }
 
   /** Writes buffered appends, with one write per cache segment. @throws StoreError STORE_FAILED */
@@ -284,6 +313,14 @@ export class CommitLog {
       this.unsynced.delete(start);
       await this.series.syncFile(start);
     }
+  }
+
+  /** Copies appended bytes, whether or not they are written. @returns 0 if they cannot be read @throws HostError */
+  copyAppended(target: Buffer, targetStart: number, offset: number, maxBytes: number): number {
+    const segment = this.cache.find(offset);
+    if (segment === undefined) return this.readInto(target, targetStart, maxBytes, offset);
+    const from = offset - segment.start;
+    return segment.buffer.copy(target, targetStart, from, Math.min(from + maxBytes, segment.used));
   }
 
   /** The segment with the written byte at `offset`. */

@@ -1,15 +1,31 @@
 import { LogFlusher } from './log-flusher';
 
+/** A log whose appends are written at once, unless the flusher holds them. */
+function stubLog(sync: () => Promise<void>) {
+  const log = {
+    end: 0,
+    writtenEnd: 0,
+    holdsWrites: false,
+    zeroFill: { extend: jest.fn() },
+    sync: jest.fn(sync),
+    writePending: () => Object.assign(log, { writtenEnd: log.end }),
+    append(bytes: number): void {
+      log.end += bytes;
+      if (!log.holdsWrites) log.writePending();
+    },
+  };
+  return log;
+}
+
 it.each(['ASYNC_FLUSH', 'SYNC_FLUSH'])(
   'serves all waiting callers with one further sync while writes continue: %s',
   async (flushDiskType) => {
     const syncs: (() => void)[] = [];
-    const zeroFill = { extend: jest.fn() };
-    const log = { zeroFill, writtenEnd: 0, sync: () => new Promise<void>((resolve) => syncs.push(resolve)) };
+    const log = stubLog(() => new Promise<void>((resolve) => syncs.push(resolve)));
     const host = { clock: { monotonicMs: () => 0 } };
     const flusher = new LogFlusher(host as never, log as never, { flushDiskType } as never, () => 0, jest.fn());
     const write = (): void => {
-      log.writtenEnd++;
+      log.append(1);
       return flusher.written();
     };
     const flushed: number[] = [];
@@ -28,12 +44,12 @@ it.each(['ASYNC_FLUSH', 'SYNC_FLUSH'])(
 );
 
 it('with ASYNC_FLUSH, syncs before the interval only if more than 16 MiB are unsynced', async () => {
-  const log = { writtenEnd: 0, sync: jest.fn(async () => {}) };
+  const log = stubLog(async () => {});
   const host = { clock: { monotonicMs: () => 0 } };
   const options = { flushDiskType: 'ASYNC_FLUSH' };
   const flusher = new LogFlusher(host as never, log as never, options as never, () => 0, jest.fn());
   const syncsAfter = async (bytes: number): Promise<number> => {
-    log.writtenEnd += bytes;
+    log.append(bytes);
     flusher.written();
     await flusher.whenIdle();
     return log.sync.mock.calls.length;

@@ -18,7 +18,8 @@ export interface LogFlusherOptions {
 
 /**
  * Syncs the commit log with group commit: one datasync is in flight, and later writes share the next one. Syncs
- * by time and size with ASYNC_FLUSH, and after every write with SYNC_FLUSH.
+ * by time and size with ASYNC_FLUSH, and after every write with SYNC_FLUSH. There, appends that arrive during a sync
+ * need the next one anyway, so they are written only then.
  * @source CommitLog.FlushRealTimeService, GroupCommitService
  */
 export class LogFlusher {
@@ -61,7 +62,7 @@ export class LogFlusher {
   /** Called after each write. */
   written(): void {
     const allowedBytes = this.options.flushDiskType === 'SYNC_FLUSH' ? 0 : EARLY_SYNC_BYTES;
-    if (this.log.writtenEnd - this.flushed > allowedBytes) void this.sync();
+    if (this.log.end - this.flushed > allowedBytes) void this.sync();
   }
 
   private tick(): void {
@@ -84,12 +85,15 @@ export class LogFlusher {
 
   private async syncOnce(): Promise<void> {
     if (this.log.failed !== undefined) return;
-    const target = this.log.writtenEnd;
     const timestamp = this.lastTimestamp();
+    const putsWait = this.options.flushDiskType === 'SYNC_FLUSH';
     this.syncingSinceMs = this.host.clock.monotonicMs();
     try {
+      this.log.writePending();
+      const target = this.log.writtenEnd;
       // The zeros pay off only where puts wait for each sync.
-      if (this.options.flushDiskType === 'SYNC_FLUSH') this.log.zeroFill.extend(target - this.flushed);
+      if (putsWait) this.log.zeroFill.extend(target - this.flushed);
+      this.log.holdsWrites = putsWait;
       await this.log.sync();
       // A truncation during the sync may have lowered the end.
       this.flushed = Math.max(this.flushed, Math.min(target, this.log.writtenEnd));
@@ -98,18 +102,19 @@ export class LogFlusher {
       this.log.fail('syncing the commit log failed', cause);
     } finally {
       this.syncingSinceMs = undefined;
+      this.log.holdsWrites = false;
     }
     this.onFlushed();
   }
 
   /**
-   * Syncs everything written so far, within two syncs however many callers wait. Also resolves on failure; check
+   * Syncs everything appended so far, within two syncs however many callers wait. Also resolves on failure; check
    * `log.failed`.
    */
   async flushNow(): Promise<void> {
-    const target = this.log.writtenEnd;
+    const target = this.log.end;
     if (this.running !== undefined) await this.running;
-    if (this.flushed < Math.min(target, this.log.writtenEnd)) await this.sync();
+    if (this.flushed < Math.min(target, this.log.end)) await this.sync();
   }
 
   /** Resolves when no sync is in flight. */

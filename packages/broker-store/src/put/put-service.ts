@@ -92,7 +92,7 @@ export class PutService {
   endTick(): void {
     const { commitLog } = this.deps;
     try {
-      commitLog.writePending();
+      commitLog.writeUnlessHeld();
     } catch (error) {
       this.durable.fail(error as Error);
       return;
@@ -117,7 +117,8 @@ export class PutService {
     if (!this.sync) return;
     this.durable.reach(this.flusher.flushed);
     this.synced.call();
-    if (!options.enableControllerMode) this.tickScheduler.schedule();
+    // Listeners have yet to hear of the appends that this sync has held back.
+    if (!options.enableControllerMode || commitLog.end !== this.notifiedEnd) this.tickScheduler.schedule();
   }
 
   /** The offset up to which `whenDurable` resolves immediately. */

@@ -8,6 +8,7 @@ const SEGMENTS = 'segments';
 const DAMAGED = 'damaged';
 /** Allowance for file system overhead in the allocated size. */
 const SLACK_BYTES = 1 << 20;
+/** So many zeros end the search for data. */
 const NEARBY_BYTES = 4 << 20;
 /** Maximum backups retained; the oldest are deleted first. */
 const MAX_COPIES = 64;
@@ -40,9 +41,11 @@ export function backUpTail(
   let file: ReturnType<Files['open']> | undefined;
 
   moveSegments(files, logger, root, log, offset);
-  const end = Math.min(log.writtenEnd, log.series.startOf(offset) + log.fileSize, scanLimit(files, log, offset));
+  const end = Math.min(log.writtenEnd, log.series.startOf(offset) + log.fileSize);
+  // A running log knows its end. Recovery does not, and reading a gigabyte of zeros would slow down each start.
+  const maxZeros = why === 'superseded' || hasBlocksAfter(files, log, offset) ? Infinity : NEARBY_BYTES;
   try {
-    for (let at = offset; at < end;) {
+    for (let at = offset; at < Math.min(end, offset + copied + maxZeros);) {
       const got = log.readInto(chunk, 0, chunk.length, at);
       if (got === 0) break;
       if (chunk.compare(zeros, 0, got, 0, got) !== 0) {
@@ -118,15 +121,13 @@ function deleteOldest(files: Files, directory: string): void {
 }
 
 /**
- * How far `backUpTail` searches for data after `offset`. Log files are sparse, and reading a gigabyte of zeros would
- * slow down every recovery. If the data below `offset` accounts for the file's allocated size, only a torn write can
- * follow, and the search stays near `offset`.
+ * Whether the sparse file has more blocks than its data below `offset` needs, so that data may follow after any gap.
+ * The opposite proves nothing, because a file system may compress.
  */
-function scanLimit(files: Files, log: CommitLog, offset: number): number {
+function hasBlocksAfter(files: Files, log: CommitLog, offset: number): boolean {
   const start = log.series.startOf(offset);
   const { allocatedBytes } = files.stat(log.series.path(start)) ?? {};
-  if (allocatedBytes === undefined || allocatedBytes > offset - start + SLACK_BYTES) return Infinity;
-  return offset + NEARBY_BYTES;
+  return allocatedBytes === undefined || allocatedBytes > offset - start + SLACK_BYTES;
 }
 
 /** Moves later segments newest first, so the log never has a gap. Deletes empty preallocated segments. */

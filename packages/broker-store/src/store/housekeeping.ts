@@ -100,7 +100,8 @@ export class Housekeeping {
     const { state } = this;
     const { table, index, host, options } = this.deps;
     this.flushScheduled = false;
-    if (state.truncating) return;
+    // As in the log, a write could wait for the sync. With SYNC_FLUSH, a slow disk also limits what accumulates.
+    if (state.truncating || (this.syncing !== undefined && options.flushDiskType === 'SYNC_FLUSH')) return;
 
     const round = this.currentRound();
     try {

@@ -76,8 +76,8 @@ export class WriteFailureRecovery {
 
   /** Starts a repair if the log has failed and none is in progress. */
   tick(): void {
-    if (this.deps.commitLog.failed === undefined || this.unrecoverable || this.state.phase !== 'started') return;
-    if (this.state.truncating) return;
+    if (this.unrecoverable || this.state.phase !== 'started' || this.state.truncating) return;
+    if (this.deps.commitLog.failed === undefined) return this.deps.commitLog.retryCreation();
     this.running ??= this.tryRecover().finally(() => {
       this.running = undefined;
     });

@@ -1,16 +1,18 @@
 import type { FileHandle } from 'node:fs/promises';
-import { HostError, codeOf, textOf } from '../errors';
-import type { DiskUsage, FileLock, FileStat, Files, OpenFile, OpenMode } from '../host';
+import { HostError, codeOf, errorFields, textOf } from '../errors';
+import type { DiskUsage, FileLock, FileStat, Files, Logger, OpenFile, OpenMode } from '../host';
 import { SyncQueue, replacing } from '../sync-queue';
 import { checkWritable } from './check-writable';
 import { FileRemover, STAT_BLOCK_BYTES } from './file-remover';
 import { lockFile } from './lock';
+import { silentLog } from './log';
 import { ReadThreads } from './read-threads';
 import { setImmediate } from './real-timers';
 import { retryWhileBusy } from './retry-while-busy';
 import { DIRECTORY_MODE, FILE_MODE } from './file-modes';
 
 const fs = process.getBuiltinModule('node:fs');
+const { errno: ERRNO } = process.getBuiltinModule('node:os').constants;
 const { dirname } = process.getBuiltinModule('node:path');
 const { promisify } = process.getBuiltinModule('node:util');
 
@@ -42,17 +44,28 @@ function makeDirs(path: string): void {
   }
 }
 
+/** libuv has no name for some errors, and reports them as UNKNOWN with the negated number. */
+const hasErrno = (error: unknown, errno: number): boolean => (error as NodeJS.ErrnoException).errno === -errno;
+
 function hostError(what: string, path: string, cause: unknown): HostError {
   const code = codeOf(cause);
-  if (code === 'ENOSPC' || code === 'EDQUOT') {
+  if (hasErrno(cause, ERRNO.EDQUOT)) {
+    return new HostError('DISK_FULL', `cannot ${what} ${path}: the disk quota is used up`, {
+      hint: 'free disk space, or raise the quota',
+      cause,
+    });
+  }
+  if (code === 'ENOSPC') {
     return new HostError('DISK_FULL', `cannot ${what} ${path}: no space left`, {
       hint: 'free or add disk space',
       cause,
     });
   }
   if (code === 'ENOENT') return new HostError('FILE_NOT_FOUND', `cannot ${what} ${path}: it does not exist`, { cause });
-  if (what === 'read' && (code === 'EIO' || code === 'EBADMSG')) {
-    return new HostError('FILE_UNREADABLE', `cannot read ${path}: ${textOf(cause)}`, { hint: 'check the disk', cause });
+  const isChecksumWrong = hasErrno(cause, ERRNO.EBADMSG);
+  if (what === 'read' && (code === 'EIO' || isChecksumWrong)) {
+    const reason = isChecksumWrong ? 'a checksum of the file system is wrong' : textOf(cause);
+    return new HostError('FILE_UNREADABLE', `cannot read ${path}: ${reason}`, { hint: 'check the disk', cause });
   }
   const hint = code === 'EACCES' || code === 'EPERM' ? 'check owner and permissions' : undefined;
   return new HostError('FILE_IO', `cannot ${what} ${path}: ${textOf(cause)}`, { hint, cause });
@@ -67,6 +80,7 @@ class NodeFile implements OpenFile {
   constructor(
     readonly path: string,
     private readonly fd: number,
+    private readonly log: Logger,
   ) {}
 
   bytes(): number {
@@ -135,6 +149,15 @@ class NodeFile implements OpenFile {
     attempt('close', this.path, () => fs.closeSync(this.fd));
   }
 
+  /** The caller of `close` has returned, so only the log can get a failure. NFS reports a full disk here. */
+  private releaseLate(): void {
+    try {
+      this.release();
+    } catch (error) {
+      this.log.error({ ...errorFields(error) }, 'closing a file failed');
+    }
+  }
+
   private attempt<T>(what: string, call: () => T): T {
     if (this.closed) throw closedError(what, this.path);
     return attempt(what, this.path, call);
@@ -152,7 +175,7 @@ class NodeFile implements OpenFile {
       call((error, value) => {
         // A partial read continues in a microtask, so defer closing the descriptor until after it.
         setImmediate(() => {
-          if (--this.inFlight === 0 && this.closed) this.release();
+          if (--this.inFlight === 0 && this.closed) this.releaseLate();
         });
         if (error) reject(hostError(what, this.path, error));
         else resolve(value as T);
@@ -179,11 +202,11 @@ function closedError(what: string, path: string): HostError {
 export class NodeFiles implements Files {
   readonly hasWindowsNames = process.platform === 'win32';
 
+  constructor(private readonly log: Logger = silentLog) {}
+
   open(path: string, mode: OpenMode): OpenFile {
-    return new NodeFile(
-      path,
-      attempt('open', path, () => fs.openSync(path, FLAGS[mode], FILE_MODE)),
-    );
+    const fd = attempt('open', path, () => fs.openSync(path, FLAGS[mode], FILE_MODE));
+    return new NodeFile(path, fd, this.log);
   }
 
   stat(path: string): FileStat | undefined {

@@ -28,7 +28,7 @@ export function nodeHost(output: Logger = consoleLog()): Host {
     clock: nodeClock,
     timers: nodeTimers(log),
     random: nodeRandom,
-    files: new NodeFiles(),
+    files: new NodeFiles(log),
     network: new NodeNetwork(log, { limits }),
     limits,
     checksums: nodeChecksums,

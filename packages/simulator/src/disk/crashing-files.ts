@@ -60,7 +60,7 @@ export class CrashingFiles implements Files {
   list: Files['list'] = (path) => this.files.list(path);
   readAll: Files['readAll'] = (path) => this.files.readAll(path);
   lock: Files['lock'] = (path, loadLevelDb) => this.files.lock(path, loadLevelDb);
-  diskUsage: Files['diskUsage'] = () => ({ totalBytes: 100, usedBytes: 10, availableBytes: 90 });
+  diskUsage: Files['diskUsage'] = () => ({ totalBytes: 100 << 20, usedBytes: 10 << 20, availableBytes: 90 << 20 });
 }
 
 class CrashingFile implements OpenFile {

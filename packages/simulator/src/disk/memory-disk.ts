@@ -37,7 +37,7 @@ export class MemoryDisk {
   syncs = 0;
   /** An injected bug: syncs succeed without doing anything. */
   lyingSyncs = false;
-  usage: DiskUsage = { totalBytes: 100, usedBytes: 10, availableBytes: 90 };
+  usage: DiskUsage = { totalBytes: 100 << 20, usedBytes: 10 << 20, availableBytes: 90 << 20 };
 
   failWrites(code: 'DISK_FULL' | 'FILE_IO', afterWrites = 0): void {
     this.failingWrite = { code, after: afterWrites };

@@ -273,6 +273,10 @@ export class PopService {
     for (const state of [this.inFlightBatches, this.out, this.ordered, this.unacked]) state.forget(isAffected);
   }
 
+  beforeLead(scope: Scope): Promise<void> {
+    return this.recent.load(this.deps.compile('TAG', POINT_TAG), scope);
+  }
+
   lead(scope: Scope): void {
     this.clear();
     this.scope = scope;

@@ -208,6 +208,7 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   }));
 
   return {
+    beforeLead: (scope) => service.beforeLead(scope),
     lead: (_epoch, scope) => service.lead(scope),
     follow: () => service.follow(),
   };

@@ -3,6 +3,7 @@ import { Scope, errorFields, type Lifecycle } from '@batonmq/host';
 import { durabilityAdvice } from '@batonmq/protocol';
 import type { LifecycleHooks } from '../../capability';
 import { generateKey } from '../metadata/metadata-key';
+import type { ClientListeners } from '../network/client-listeners';
 import { OffsetClamp } from '../offsets/offset-clamp';
 import { InheritedDeletions } from '../topics/inherited-deletions';
 import { recoverTopics } from '../topics/recover-topics';
@@ -36,6 +37,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     private readonly lifecycleHooks: readonly LifecycleHooks[],
     readonly startOver: () => void,
     private readonly events: RoleEvents,
+    readonly port: ClientListeners,
   ) {
     this.offsetClamp = new OffsetClamp(core);
     this.classicMaster = new ClassicMasterWatch(core);
@@ -103,6 +105,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     await change.wait(this.offsetClamp.beforeLeading());
     change.throwIfEnded();
     if (this.core.lostOffsets.areLost) await change.wait(this.core.lostOffsets.recover(mastership));
+    for (const one of this.lifecycleHooks) if (one.beforeLead !== undefined) await change.wait(one.beforeLead(change));
     change.throwIfEnded();
 
     metadataSync.hasProgress = true;

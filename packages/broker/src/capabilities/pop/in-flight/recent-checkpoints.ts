@@ -1,4 +1,5 @@
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
+import type { Scope } from '@batonmq/host';
 import { decodeMessage, propertyOf, TIMER_TOPIC } from '@batonmq/message';
 import { decodeCheckPoint, type CheckPoint } from '../records/check-point';
 import { recordsOf } from '../read/pop-accumulator';
@@ -19,6 +20,17 @@ const MAX_BYTES = 64 << 20;
 const AT_ONCE = 512;
 const AT_ONCE_BYTES = 4 << 20;
 
+type ScanResult = ReturnType<MessageStore['scan']>;
+
+/** A read of the timer topic in progress. */
+interface Search {
+  readonly sinceLogOffset: number;
+  /** The next queue offset. */
+  at: number;
+  leftBytes: number;
+  readonly points: CheckPoint[];
+}
+
 /**
  * Remembers on a slave where the timer topic ended at each recent copy of the consumer offsets. After a promotion, the
  * checkpoints from there on are the pops that those offsets may not reflect yet; see `InheritedInFlight`.
@@ -26,9 +38,10 @@ const AT_ONCE_BYTES = 4 << 20;
 export class RecentCheckpoints {
   /** The timer topic's max offset at each recent sync. */
   private marks: { readonly queueOffset: number; readonly logOffset: number }[] = [];
+  private loaded: Search | undefined;
 
   constructor(
-    private readonly store: Pick<MessageStore, 'scan' | 'maxOffsetInQueue' | 'dispatchedOffset'>,
+    private readonly store: Pick<MessageStore, 'scan' | 'maxOffsetInQueue' | 'dispatchedOffset' | 'reads'>,
     private readonly reviveTopic: string,
     private readonly history: History,
   ) {}
@@ -41,34 +54,60 @@ export class RecentCheckpoints {
 
   forget(): void {
     this.marks = [];
+    this.loaded = undefined;
   }
 
   /**
-   * Reads the recent checkpoints from the timer topic, in log order.
+   * Reads ahead of `read`, without blocking on the disk.
    * @param onlyPoints a tag filter that selects checkpoints
    */
-  *read(onlyPoints: MessageFilter | undefined): Generator<CheckPoint> {
-    const end = this.end();
-    // Before the first sync nothing is read, so everything after the committed offsets is redelivered.
-    const [since] = this.marks;
-    if (since === undefined) return;
-    let at = Math.max(since.queueOffset, end - MAX_RECORDS);
-    for (let left = MAX_BYTES; at < end && left > 0;) {
-      const read = this.store.scan(TIMER_TOPIC, 0, at, AT_ONCE, AT_ONCE_BYTES, onlyPoints);
-      for (const bytes of read.chunks) {
-        for (const { at: start, size } of recordsOf(bytes)) {
-          const { body, properties } = decodeMessage(bytes.subarray(start, start + size));
-          // Any producer can schedule a message that looks like a checkpoint, but not for the revive topic.
-          const point = propertyOf(properties, 'REAL_TOPIC') === this.reviveTopic ? decodeCheckPoint(body) : undefined;
-          // Ignore the checkpoints of a queue that was reset or deleted recently. Its messages at these offsets must be
-          // delivered, not skipped.
-          if (point !== undefined && generationOf(this.history, point) < since.logOffset) yield point;
-        }
-      }
-      if (read.nextBeginOffset <= at) return;
-      left -= read.bytes;
-      at = read.nextBeginOffset;
+  async load(onlyPoints: MessageFilter | undefined, scope: Scope): Promise<void> {
+    const search = this.beginSearch();
+    while (search !== undefined && this.hasMore(search)) {
+      const read = await scope.wait(this.store.reads.complete(() => this.scan(search, onlyPoints)));
+      this.add(search, read);
     }
+    this.loaded = search;
+  }
+
+  /** The recent checkpoints from the timer topic, in log order. */
+  read(onlyPoints: MessageFilter | undefined): CheckPoint[] {
+    const search = this.loaded ?? this.beginSearch();
+    this.loaded = undefined;
+    if (search === undefined) return [];
+    while (this.hasMore(search)) this.add(search, this.scan(search, onlyPoints));
+    // Ignore the checkpoints of a queue that was reset or deleted recently. Its messages at these offsets must be
+    // delivered, not skipped.
+    return search.points.filter((point) => generationOf(this.history, point) < search.sinceLogOffset);
+  }
+
+  /** Before the first sync nothing is read, so everything after the committed offsets is redelivered. */
+  private beginSearch(): Search | undefined {
+    const [since] = this.marks;
+    if (since === undefined) return undefined;
+    const at = Math.max(since.queueOffset, this.end() - MAX_RECORDS);
+    return { sinceLogOffset: since.logOffset, at, leftBytes: MAX_BYTES, points: [] };
+  }
+
+  private hasMore({ at, leftBytes }: Search): boolean {
+    return at < this.end() && leftBytes > 0;
+  }
+
+  private scan({ at }: Search, onlyPoints: MessageFilter | undefined): ScanResult {
+    return this.store.scan(TIMER_TOPIC, 0, at, AT_ONCE, AT_ONCE_BYTES, onlyPoints);
+  }
+
+  private add(search: Search, { chunks, bytes: scannedBytes, nextBeginOffset }: ScanResult): void {
+    for (const bytes of chunks) {
+      for (const { at, size } of recordsOf(bytes)) {
+        const { body, properties } = decodeMessage(bytes.subarray(at, at + size));
+        // Any producer can schedule a message that looks like a checkpoint, but not for the revive topic.
+        const point = propertyOf(properties, 'REAL_TOPIC') === this.reviveTopic ? decodeCheckPoint(body) : undefined;
+        if (point !== undefined) search.points.push(point);
+      }
+    }
+    search.leftBytes = nextBeginOffset <= search.at ? 0 : search.leftBytes - scannedBytes;
+    search.at = nextBeginOffset;
   }
 
   private end(): number {

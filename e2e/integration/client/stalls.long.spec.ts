@@ -1,5 +1,7 @@
+import { Producer } from '@batonmq/client';
 import { KeyedTopic } from '../broker/compaction/keyed-topic';
 import { abortCodeOf, clientFixture, never, recordingLog, text } from '../support/client-fixture';
+import { settle } from '../support/traffic';
 
 const KIB = 1024;
 
@@ -37,6 +39,20 @@ it('a hung handler whose message fills the share of its queue does not stop that
   await consume({ maxBufferedBytes: 640 * KIB }, ({ queueOffset }) => started.push(queueOffset) === 1 && never());
   await cluster.world.run(2000);
   expect(started).toHaveLength(10);
+});
+
+it.each([1200, 2500])('a consumer resumes after a failover at a broker that answers in %i ms', async (answerMs) => {
+  const { cluster, consume } = await clientFixture({ brokers: 2 });
+  const got: string[] = [];
+  await consume({}, (message) => void got.push(text(message)));
+  await cluster.world.run(3000);
+  for (const { name } of cluster.brokers) cluster.world.slowLink('application', name, answerMs / 2);
+  cluster.kill(cluster.master!.name);
+  await cluster.world.run(10_000);
+  const producer = new Producer({ host: cluster.client('shop'), nameServers: cluster.namesrvAddress });
+  await settle(cluster, producer.send({ topic: 'orders', body: '1' }));
+  await cluster.world.run(30_000);
+  expect(got).toEqual(['1']);
 });
 
 it('stop releases the lock of a handler that obeys its signal', async () => {

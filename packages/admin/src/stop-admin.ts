@@ -67,12 +67,13 @@ export class StopAdmin {
       broker = await unlessUnsupported(this.brokers.config(address));
     } catch (error) {
       // A name server of RocketMQ 4 does not respond to a request that it does not know.
-      if (codeOf(error) === 'REQUEST_TIMEOUT' && (await this.isNameServer(address))) return this.ofNameServer();
+      if (codeOf(error) === 'REQUEST_TIMEOUT' && (await this.groupsIfRunning(address)))
+        {return this.ofNameServer(address);}
       throw error;
     }
     if (broker !== undefined) return this.ofBroker(address, broker, options);
     const metadata = await unlessUnsupported(this.controllers.metadata(address));
-    return metadata !== undefined ? this.ofController(address) : this.ofNameServer();
+    return metadata !== undefined ? this.ofController(address) : this.ofNameServer(address);
   }
 
   private async ofBroker(asked: string, keys: Keys, { allowMissingFiles }: StopOptions): Promise<StopRisk[]> {
@@ -164,10 +165,11 @@ export class StopAdmin {
     return [...quorumRisks(self, voters, metadata.consensus === 'etcd'), ...stateRisks(address, comparison)];
   }
 
-  private async ofNameServer(): Promise<StopRisk[]> {
-    const reachable = await Promise.all((await this.nameServers()).map((one) => this.isNameServer(one)));
-    // The list includes the node to stop, possibly under another address.
-    return routeRisks(reachable.filter(Boolean).length - 1);
+  private async ofNameServer(address: string): Promise<StopRisk[]> {
+    const own = await this.groupsAt(address);
+    const listings = await Promise.all((await this.nameServers()).map((one) => this.groupsIfRunning(one)));
+    const reachable = listings.filter((one) => one !== false);
+    return routeRisks(own, reachable);
   }
 
   /** Prefers the brokers' list, because the tool may have been given only one name server. */
@@ -180,9 +182,14 @@ export class StopAdmin {
     return (await this.controllers.metadata(controller).catch(falseUnlessDenied)) || undefined;
   }
 
-  private isNameServer(address: string): Promise<boolean> {
-    return this.rpc
-      .invoke(address, 'the brokers', { ...Requests.GetBrokerClusterInfo.request({}), timeoutMs: 1000 })
-      .then(() => true, falseUnlessDenied);
+  private groupsIfRunning(nameServer: string): Promise<ReadonlySet<string> | false> {
+    return this.groupsAt(nameServer).catch(falseUnlessDenied);
+  }
+
+  /** The names of the replica groups that a name server lists. */
+  private async groupsAt(nameServer: string): Promise<ReadonlySet<string>> {
+    const type = Requests.GetBrokerClusterInfo;
+    const response = await this.rpc.invoke(nameServer, 'the brokers', { ...type.request({}), timeoutMs: 1000 });
+    return new Set(Object.keys(type.response.body.of(response).brokerAddrTable));
   }
 }

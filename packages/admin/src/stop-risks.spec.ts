@@ -75,5 +75,8 @@ describe('stopping a replica', () => {
 });
 
 it('the last name server is not safe to stop', () => {
-  expect([kinds(routeRisks(0)), kinds(routeRisks(1))]).toEqual(['routes', 'safe']);
+  const own = new Set(['a', 'b']);
+  const beside = (...others: string[][]) => kinds(routeRisks(own, [own, ...others.map((one) => new Set(one))]));
+  expect([beside(), beside([]), beside(['a'], ['b'])]).toEqual(['routes', 'routes', 'routes']);
+  expect([beside(['a', 'b']), beside([], ['a', 'b', 'c'])]).toEqual(['safe', 'safe']);
 });

@@ -9,7 +9,7 @@ export interface StopRisk {
    * - `last-in-sync`: no other replica has all acknowledged messages
    * - `files`: no other replica has old commit log files with pending or unread messages
    * - `sends`: the group could not accept messages
-   * - `routes`: no name server would be left
+   * - `routes`: no name server would be left that lists all its replica groups
    * - `users`: a group with Java brokers would lose users or policies
    * - `unchecked`: a server does not report what the decision depends on
    */
@@ -106,9 +106,17 @@ export function uncheckedRisk(what: string): StopRisk {
   return { kind: 'unchecked', text: `could not check ${what}, because the broker does not report it` };
 }
 
-/** @param others number of other reachable name servers */
-export function routeRisks(others: number): StopRisk[] {
-  if (others > 0) return [];
+/**
+ * A name server that has just restarted lists nothing, and would tell clients that their topics do not exist.
+ * @param own the replica groups that the name server to stop lists
+ * @param all those of each reachable name server, including that one, which may have another address among them
+ */
+export function routeRisks(own: ReadonlySet<string>, all: readonly ReadonlySet<string>[]): StopRisk[] {
+  if (all.filter((listed) => listed.isSupersetOf(own)).length > 1) return [];
   // After a restart, other name servers cannot be discovered until a broker has registered.
-  return [{ kind: 'routes', text: 'no other name server is known to be reachable: route lookups might fail' }];
+  const text =
+    all.length > 1
+      ? 'no other name server lists all its replica groups yet: route lookups might fail'
+      : 'no other name server is known to be reachable: route lookups might fail';
+  return [{ kind: 'routes', text }];
 }

@@ -9,7 +9,7 @@ export {
 } from './errors';
 export type { CallResult, MasterCall, MasterLookup, MasterTarget, RetryRules } from './master-call';
 export { MasterCaller } from './master-caller';
-export { MasterTable } from './master-table';
+export { MasterTable, type GroupRecord } from './master-table';
 export { NameServers } from './name-servers';
 export { Routes } from './routes';
 export {

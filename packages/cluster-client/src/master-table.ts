@@ -1,44 +1,80 @@
-import type { Logger } from '@batonmq/host';
-import { LRUCache } from '@batonmq/host/lru-cache';
+import type { Host } from '@batonmq/host';
 import type { MasterLookup } from './master-call';
 import type { NameServers } from './name-servers';
 import { MASTER_ID } from './topic-route';
 
-/** A group that was removed gets no more requests, so none fails. */
-const MAX_UNLISTED = 10_000;
+/** By then, no client has a route to a group that the name servers have stopped listing. */
+const FORGET_MS = 600_000;
+
+/** Undefined without access control. */
+type User = string | undefined;
+
+/**
+ * What the name servers last said about a replica group. `sinceMs` is monotonic: since when it has had this master, or
+ * has been without a listed one.
+ */
+export type GroupRecord =
+  | { readonly state: 'listed'; readonly sinceMs: number; readonly master: string }
+  /** Only slaves are listed, as during a failover. */
+  | { readonly state: 'masterless'; readonly sinceMs: number }
+  /** No replica is listed. That also holds after the restart of a name server, until the brokers register again. */
+  | {
+      readonly state: 'unlisted';
+      readonly sinceMs: number;
+      readonly unlistedMs: number;
+      readonly lastMaster: string | undefined;
+      /** A user can make its own requests fail, so a failure counts only for that user. */
+      readonly failedUsers: Set<User>;
+    };
 
 /** Caches the masters of all replica groups. Lookups reject with ClientError NO_NAME_SERVER or REQUEST_FAILED. */
 export class MasterTable implements MasterLookup {
-  private masters: ReadonlyMap<string, string> = new Map();
+  private readonly records = new Map<string, GroupRecord>();
   private replicas: ReadonlyMap<string, readonly string[]> = new Map();
   private byCluster: ReadonlyMap<string, readonly string[]> = new Map();
-  private readonly unlisted = new LRUCache<string, string>({ maxSize: MAX_UNLISTED, sizeCalculation: () => 1 });
   /** A group that a caller has missed since the last request. */
   private needed: string | undefined;
   private inFlight: Promise<void> | undefined;
   private readonly listeners: (() => void)[] = [];
 
   constructor(
-    private readonly log: Logger,
+    protected readonly host: Pick<Host, 'clock' | 'log'>,
     private readonly nameServers: NameServers,
   ) {}
 
+  /** By name. Sends no request. */
+  get groups(): ReadonlyMap<string, GroupRecord> {
+    return this.records;
+  }
+
   /** The last known `host:port` of a group's master; undefined if there is none. Sends no request. */
   cachedMaster(brokerName: string): string | undefined {
-    return this.masters.get(brokerName);
+    const group = this.records.get(brokerName);
+    return group?.state === 'listed' ? group.master : undefined;
   }
 
   /** Whether a master is cached for this group. */
   hasMaster(brokerName: string): boolean {
-    return this.masters.has(brokerName);
+    return this.records.get(brokerName)?.state === 'listed';
   }
 
-  /**
-   * The last master of a group that the name servers no longer list at all, until a request to it fails. A restarted
-   * name server lists no group until its brokers have registered again.
-   */
-  protected unlistedMaster(brokerName: string): string | undefined {
-    return this.unlisted.get(brokerName);
+  /** The last master of an unlisted group, until a request of this user has failed. */
+  unlistedMaster(brokerName: string, user: User): string | undefined {
+    const group = this.records.get(brokerName);
+    return group?.state === 'unlisted' && !group.failedUsers.has(user) ? group.lastMaster : undefined;
+  }
+
+  /** Records that a request of this user to the group has failed. */
+  noteFailure(brokerName: string, user: User): void {
+    const group = this.records.get(brokerName);
+    if (group?.state === 'unlisted') group.failedUsers.add(user);
+  }
+
+  /** For how long a group has had no listed master: 0 if it has one, and undefined if the group is unknown. */
+  masterlessMs(brokerName: string): number | undefined {
+    const group = this.records.get(brokerName);
+    if (group === undefined) return undefined;
+    return group.state === 'listed' ? 0 : this.host.clock.monotonicMs() - group.sinceMs;
   }
 
   /** The last known `host:port` of each replica, by group; also of groups without a master. Sends no request. */
@@ -53,28 +89,26 @@ export class MasterTable implements MasterLookup {
 
   /** The group whose master has this address. */
   nameOf(address: string): string | undefined {
-    for (const [name, master] of this.masters) if (master === address) return name;
-    return undefined;
+    return this.records.keys().find((name) => this.cachedMaster(name) === address);
   }
 
   /** Names of the groups with a master, all or those of one cluster. */
   async names(cluster?: string): Promise<readonly string[]> {
-    if (this.masters.size === 0) await this.refresh();
-    if (cluster === undefined) return [...this.masters.keys()];
-    return (this.byCluster.get(cluster) ?? []).filter((name) => this.masters.has(name));
+    if (!this.records.keys().some((name) => this.hasMaster(name))) await this.refresh();
+    const names = cluster === undefined ? [...this.records.keys()] : (this.byCluster.get(cluster) ?? []);
+    return names.filter((name) => this.hasMaster(name));
   }
 
   /** The master's address, if there is one now. */
   async masterOf(brokerName: string): Promise<string | undefined> {
-    if (!this.masters.has(brokerName)) {
+    if (!this.hasMaster(brokerName)) {
       this.needed = brokerName;
       await this.refresh();
     }
-    return this.masters.get(brokerName);
+    return this.cachedMaster(brokerName);
   }
 
   reportFailure(address: string): void {
-    for (const [name, master] of [...this.unlisted]) if (master === address) this.unlisted.delete(name);
     this.nameServers.reportFailure(address);
   }
 
@@ -89,24 +123,51 @@ export class MasterTable implements MasterLookup {
     const { needed } = this;
     this.needed = undefined;
     const { groups, clusterAddrTable } = await this.nameServers.clusterInfo(needed);
-    const masters = new Map<string, string>();
-    const replicas = new Map<string, string[]>();
-    let changed = false;
-    for (const { brokerName, brokerAddrs } of groups) {
-      replicas.set(brokerName, Object.values(brokerAddrs));
-      const before = this.masters.get(brokerName);
-      const master = brokerAddrs[MASTER_ID];
-      if (master === undefined) continue;
-      masters.set(brokerName, master);
-      changed ||= master !== before;
-      if (before !== undefined && master !== before) this.log.info({ brokerName, master, before }, 'master changed');
-    }
-    for (const addresses of replicas.values()) this.nameServers.resolveAhead(addresses);
-    for (const [name, master] of this.masters) this.unlisted.set(name, master);
-    for (const name of replicas.keys()) this.unlisted.delete(name);
-    this.masters = masters;
-    this.replicas = replicas;
+    this.replicas = new Map(groups.map(({ brokerName, brokerAddrs }) => [brokerName, Object.values(brokerAddrs)]));
     this.byCluster = new Map(Object.entries(clusterAddrTable));
-    if (changed) for (const listener of this.listeners) listener();
+    for (const addresses of this.replicas.values()) this.nameServers.resolveAhead(addresses);
+
+    const nowMs = this.host.clock.monotonicMs();
+    let hasNewMaster = false;
+    for (const { brokerName, brokerAddrs } of groups) {
+      hasNewMaster = this.list(brokerName, brokerAddrs[MASTER_ID], nowMs) || hasNewMaster;
+    }
+    for (const [name, group] of this.records) if (!this.replicas.has(name)) this.unlist(name, group, nowMs);
+    if (hasNewMaster) for (const listener of this.listeners) listener();
+  }
+
+  /** @returns whether the group has a new master */
+  private list(brokerName: string, master: string | undefined, nowMs: number): boolean {
+    if (master === undefined) {
+      this.records.set(brokerName, {
+        state: 'masterless',
+        sinceMs: masterlessSinceMs(this.records.get(brokerName), nowMs),
+      });
+      return false;
+    }
+    const before = this.cachedMaster(brokerName);
+    if (master === before) return false;
+    if (before !== undefined) this.host.log.info({ brokerName, master, before }, 'master changed');
+    this.records.set(brokerName, { state: 'listed', sinceMs: nowMs, master });
+    return true;
+  }
+
+  private unlist(brokerName: string, group: GroupRecord, nowMs: number): void {
+    if (group.state !== 'unlisted') {
+      const lastMaster = this.cachedMaster(brokerName);
+      const sinceMs = masterlessSinceMs(group, nowMs);
+      this.records.set(brokerName, {
+        state: 'unlisted',
+        sinceMs,
+        unlistedMs: nowMs,
+        lastMaster,
+        failedUsers: new Set(),
+      });
+    } else if (nowMs - group.unlistedMs > FORGET_MS) {
+      this.records.delete(brokerName);
+    }
   }
 }
+
+const masterlessSinceMs = (before: GroupRecord | undefined, nowMs: number): number =>
+  before === undefined || before.state === 'listed' ? nowMs : before.sinceMs;

@@ -64,3 +64,46 @@ it('combines name servers that each know one of two masters', async () => {
 it('does not wait for a name server that is down', async () => {
   expect(await setUp().lookUp([undefined], undefined)).toEqual([undefined]);
 });
+
+describe('an answer that lists nothing', () => {
+  /** @returns a lookup, which takes the delay of the second name server, and gives its masters and its duration */
+  function setUpSlow() {
+    const world = new World({ seed: 1 });
+    const host = world.machine('client').boot();
+    const choice = new NameServerChoice(host);
+    const lookUp = (topic: string, delayMs: number, second: Masters) => {
+      const answer = (): Promise<Listing> =>
+        new Promise((resolve) => void host.timers.after(delayMs, () => resolve(listing(second))));
+      const startMs = world.now();
+      return choice
+        .bestAnswer(topic, listing([]), () => new Map([['second', answer()]]))
+        .then(({ masters }) => [[...masters.values()], Math.round(world.now() - startMs)]);
+    };
+    const run = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
+      const results: T[] = [];
+      host.timers.after(0, () => void work().then((value) => results.push(value)));
+      await world.run(2000);
+      return results[0];
+    };
+    return { lookUp, run };
+  }
+
+  it('waits for a slow name server that lists the topic, in every concurrent lookup', async () => {
+    const { lookUp, run } = setUpSlow();
+    const found = [['a1'], 700];
+    expect(await run(() => Promise.all([1, 2].map(() => lookUp('orders', 700, ['a1']))))).toEqual([found, found]);
+  });
+
+  it('stands as soon as the other name server agrees', async () => {
+    const { lookUp, run } = setUpSlow();
+    expect(await run(() => lookUp('orders', 5, []))).toEqual([[], 5]);
+  });
+
+  it('waits only once for a name server that is silent, and again after it has answered', async () => {
+    const { lookUp, run } = setUpSlow();
+    expect(await run(() => lookUp('a', 1e6, []))).toEqual([[], 1000]);
+    expect(await run(() => lookUp('b', 1e6, []))).toEqual([[], 50]);
+    expect(await run(() => lookUp('c', 700, ['a1']))).toEqual([[], 50]);
+    expect(await run(() => lookUp('d', 700, ['a1']))).toEqual([['a1'], 700]);
+  });
+});

@@ -1,4 +1,5 @@
 import type { Host } from '@batonmq/host';
+import { InterruptibleSleep } from '@batonmq/host/internals';
 import { LRUCache } from '@batonmq/host/lru-cache';
 
 /** A name server's answer. */
@@ -16,11 +17,19 @@ interface Question {
   nextComparisonMs: number;
   /** The masters that the other name servers have named in the last comparison, by group. */
   readonly named: Map<string, string>;
+  /** The best answer of the running comparison, if that began with an answer that lists nothing. */
+  search: Promise<Listing> | undefined;
+  /** Whether the last comparison has found nothing either. */
+  isDenied: boolean;
 }
 
 const COMPARISON_INTERVAL_MS = 1000;
 /** A name server that is down must not delay a failover. A later answer still counts for the next lookup. */
 const COMPARISON_WAIT_MS = 50;
+/** The wait if nothing is listed so far. Clients give up on a topic that is denied, so that must be sure. */
+const DENIAL_WAIT_MS = 1000;
+/** A name server that has not answered in that time is not awaited again for this long, or until it answers. */
+const SILENT_MS = 30_000;
 /** How long a master counts as failing after a report. Callers report again with each attempt. */
 const FAILING_MS = 1500;
 /** A group that no name server has listed for so long is taken to be removed. */
@@ -33,19 +42,25 @@ const MAX_ENTRIES = 10_000;
  * Name servers do not talk to each other, so one that is cut off from a master responds promptly with a route that is
  * of no use. If an answer lacks a group or a master, or names a master that fails, the same question goes to the other
  * name servers, at most once a second. The choice changes only for an answer with more working masters, so a group that
- * really has none does not move it.
+ * really has none does not move it. A restarted name server lists nothing, so such an answer waits for the others.
  */
 export class NameServerChoice {
   /** `host:port`; undefined for the first one that is configured. */
   preferred: string | undefined;
   private readonly questions = new LRUCache<string, Question>({ maxSize: MAX_ENTRIES, sizeCalculation: () => 1 });
   private readonly failedAtMs = new LRUCache<string, number>({ maxSize: MAX_ENTRIES, sizeCalculation: () => 1 });
+  private readonly silentAtMs = new LRUCache<string, number>({ maxSize: MAX_ENTRIES, sizeCalculation: () => 1 });
 
   constructor(private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>) {}
 
   /** Records that the master at this address has rejected a request, or has not responded. */
   reportFailure(master: string): void {
     this.failedAtMs.set(master, this.host.clock.monotonicMs());
+  }
+
+  /** Records that a name server has not answered in time. */
+  noteSilence(nameServer: string): void {
+    this.silentAtMs.set(nameServer, this.host.clock.monotonicMs());
   }
 
   /**
@@ -60,6 +75,8 @@ export class NameServerChoice {
       listedMs: -Infinity,
       nextComparisonMs: -Infinity,
       named: new Map(),
+      search: undefined,
+      isDenied: false,
     };
     this.questions.set(key, question);
     const nowMs = this.host.clock.monotonicMs();
@@ -69,33 +86,64 @@ export class NameServerChoice {
       question.listedMs = nowMs;
     }
     if (!isInDoubt) question.named.clear();
-    if (!isInDoubt || nowMs < question.nextComparisonMs) return completed(first, question);
+    const isPaused = nowMs < question.nextComparisonMs;
+    if (first.masters.size === 0 && !(isPaused && question.isDenied)) {
+      question.search ??= this.compare(question, first, askOthers()).finally(() => {
+        question.search = undefined;
+      });
+      // A key has one type of answer.
+      return completed((await question.search) as T, question);
+    }
+    if (!isInDoubt || isPaused) return completed(first, question);
     return completed(await this.compare(question, first, askOthers()), question);
   }
 
   private async compare<T extends Listing>(question: Question, first: T, others: Map<string, Promise<T>>): Promise<T> {
-    const { clock, timers, log } = this.host;
+    const { clock, log } = this.host;
     question.nextComparisonMs = Infinity;
+    question.isDenied = false;
     question.named.clear();
     let best = first;
+    const unanswered = new Set(others.keys());
+    const wakeUp = new InterruptibleSleep(this.host.timers);
     const comparisons = [...others].map(async ([nameServer, pending]) => {
-      const answer = await pending;
-      rememberMasters(answer, question);
-      if (this.scoreOf(answer) > this.scoreOf(best)) {
+      const answer = await pending.catch(() => undefined);
+      unanswered.delete(nameServer);
+      if (answer !== undefined) {
+        this.silentAtMs.delete(nameServer);
+        rememberMasters(answer, question);
+      }
+      if (answer !== undefined && this.isBetter(answer, best)) {
         rememberMasters(best, question);
         log.info({ nameServer, before: this.preferred }, 'changing to a name server that knows more working masters');
         best = answer;
         this.preferred = nameServer;
       }
+      wakeUp.wake();
     });
-    const compared = Promise.allSettled(comparisons).then(() => {
+    void Promise.all(comparisons).then(() => {
       question.nextComparisonMs = clock.monotonicMs() + COMPARISON_INTERVAL_MS;
     });
-    await new Promise<void>((resolve) => {
-      const cancel = timers.after(COMPARISON_WAIT_MS, resolve);
-      void compared.then(cancel).then(resolve);
-    });
+
+    const startMs = clock.monotonicMs();
+    const leftMs = (): number => {
+      const isDenial = best.masters.size === 0 && unanswered.values().some((one) => !this.isSilent(one));
+      return startMs + (isDenial ? DENIAL_WAIT_MS : COMPARISON_WAIT_MS) - clock.monotonicMs();
+    };
+    while (unanswered.size > 0 && leftMs() > 0) await wakeUp.wait(Math.ceil(leftMs()));
+
+    question.isDenied = best.masters.size === 0;
+    if (question.isDenied) for (const nameServer of unanswered) this.noteSilence(nameServer);
     return best;
+  }
+
+  private isSilent(nameServer: string): boolean {
+    return this.host.clock.monotonicMs() - (this.silentAtMs.get(nameServer) ?? -Infinity) < SILENT_MS;
+  }
+
+  /** Even a group without a master is better than a denial of the topic. */
+  private isBetter(answer: Listing, best: Listing): boolean {
+    return this.scoreOf(answer) > this.scoreOf(best) || (best.masters.size === 0 && answer.masters.size > 0);
   }
 
   /** The number of working masters. A failing one counts half, because it may still serve reads. */

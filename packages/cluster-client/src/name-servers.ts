@@ -1,4 +1,4 @@
-import { textOf } from '@batonmq/host';
+import { codeOf, textOf } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
 import { Requests, type TopicRouteData, type BrokerData } from '@batonmq/protocol';
 import {
@@ -30,6 +30,11 @@ const MAX_TOPIC_LENGTH = 255;
 /** A name server responds with an error while it starts. */
 const isAnswer = ({ code }: RemotingCommand): boolean =>
   code === ResponseCode.SUCCESS || code === ResponseCode.TOPIC_NOT_EXIST;
+
+/** A refused connection fails at once, so nothing waits for it. */
+const isTimeout = (error: unknown): boolean =>
+  codeOf(error) === 'REQUEST_TIMEOUT' ||
+  (codeOf(error) === 'CONNECT_FAILED' && codeOf((error as Error).cause) !== 'CONNECT_FAILED');
 
 /** Sends requests to the name servers with failover, preferring the last one that responded. */
 export class NameServers {
@@ -73,6 +78,7 @@ export class NameServers {
         break;
       } catch (error) {
         cause = error;
+        if (isTimeout(error)) this.options.choice?.noteSilence(address);
       }
     }
     this.resolveAhead(all);

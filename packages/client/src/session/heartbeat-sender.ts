@@ -95,7 +95,7 @@ export class HeartbeatSender {
     };
     await Promise.allSettled(
       [...this.registered.keys()].map((address) =>
-        session.call(address, Requests.UnregisterClient, header, undefined, UNREGISTER_TIMEOUT_MS),
+        session.invoke(address, Requests.UnregisterClient.request(header), UNREGISTER_TIMEOUT_MS),
       ),
     );
   }

@@ -10,6 +10,7 @@ import {
 } from '@batonmq/cluster-client';
 import { codeOf, type Host } from '@batonmq/host';
 import { TimeSlice } from '@batonmq/host/internals';
+import { LRUCache } from '@batonmq/host/lru-cache';
 import { DEFAULT_TOPIC } from '@batonmq/message';
 import {
   RemotingClient,
@@ -41,6 +42,10 @@ const HANDLER_SLICE_MS = 10;
  */
 export const NEW_TOPIC_QUEUES = 4;
 export const REQUEST_TIMEOUT_MS = 3000;
+/** Short, because a call to a hung master delays the move to its successor. */
+const CALL_TIMEOUT_MS = 1000;
+const LONGEST_CALL_TIMEOUT_MS = 16_000;
+const MAX_SLOW_BROKERS = 1000;
 /** Long enough for a failover. */
 const RETRY_TIMEOUT_MS = 5000;
 
@@ -60,6 +65,8 @@ export class Session {
   timedOutHandlers = 0;
   private readonly sign: (request: OutgoingRequest) => OutgoingRequest;
   private readonly waits = new Set<() => void>();
+  /** The raised timeouts of the brokers whose last call has timed out or was slow, by address. */
+  private readonly timeoutsMs = new LRUCache<string, number>({ maxSize: MAX_SLOW_BROKERS, sizeCalculation: () => 1 });
   private invoker: Pick<RemotingClient, 'invoke'>;
   private isStopped = false;
 
@@ -116,15 +123,29 @@ export class Session {
     return this.invoker.invoke(address, request, timeoutMs);
   }
 
-  /** Sends a request once and decodes the response. @throws ClientError REQUEST_FAILED, RemotingError */
+  /**
+   * Sends a request once and decodes the response. Each timeout doubles the next one for that broker, or a caller that
+   * repeats its request would never get through to an overloaded broker.
+   * @param leastTimeoutMs applies while the broker responds promptly
+   * @throws ClientError REQUEST_FAILED, RemotingError
+   */
   async call<T extends RequestType>(
     address: string,
     type: T,
     header: RequestHeader<T>,
     body?: RequestBody<T>,
-    timeoutMs = 1000,
+    leastTimeoutMs = CALL_TIMEOUT_MS,
   ): Promise<Reply<T>> {
-    return decodeReply(type, succeeded(await this.invoke(address, type.request(header, body), timeoutMs), type.name));
+    const { clock } = this.host;
+    const timeoutMs = Math.max(leastTimeoutMs, this.timeoutsMs.get(address) ?? 0);
+    const sentMs = clock.monotonicMs();
+    const response = await this.invoke(address, type.request(header, body), timeoutMs).catch((error: unknown) => {
+      if (codeOf(error) === 'REQUEST_TIMEOUT')
+        {this.timeoutsMs.set(address, Math.min(2 * timeoutMs, LONGEST_CALL_TIMEOUT_MS));}
+      throw error;
+    });
+    if (clock.monotonicMs() - sentMs < CALL_TIMEOUT_MS / 2) this.timeoutsMs.delete(address);
+    return decodeReply(type, succeeded(response, type.name));
   }
 
   /** Sends a request to the master of a replica group, with retries across a failover. */

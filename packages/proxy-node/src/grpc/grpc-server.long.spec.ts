@@ -457,6 +457,7 @@ describe.each(MODES)('a tracked response, %s', (_mode, setUp) => {
     await server.stop();
     while (!response.mayBeLost) await new Promise(setImmediate);
     expect(response.ping()).toBe(0);
+    expect(response.wasWritten).toBe(true);
   });
 
   it('is in doubt if the client resets the call before all is sent', async () => {
@@ -464,7 +465,7 @@ describe.each(MODES)('a tracked response, %s', (_mode, setUp) => {
     await once(stream, 'response');
     stream.close(constants.NGHTTP2_CANCEL);
     await closed;
-    expect(response.mayBeLost).toBe(true);
+    expect([response.mayBeLost, response.wasWritten]).toEqual([true, false]);
   });
 
   it('tells how long a ping has been unanswered', async () => {

@@ -93,8 +93,15 @@ export class TrackedResponse implements ResponseTracker {
   ) {}
 
   get mayBeLost(): boolean {
-    const wasLate = (this.confirmation?.answeredMs ?? -Infinity) > this.deadlineMs;
-    return this.wasReset || this.connection.isClosed || wasLate;
+    return this.wasReset || this.connection.isClosed || this.wasLate;
+  }
+
+  get wasWritten(): boolean {
+    return this.confirmation !== undefined && !this.wasLate;
+  }
+
+  private get wasLate(): boolean {
+    return (this.confirmation?.answeredMs ?? -Infinity) > this.deadlineMs;
   }
 
   /** @param wasReset the call was reset while its response was waiting to be sent */

@@ -36,6 +36,11 @@ export interface Session {
   latestRemote: string;
   /** Whether a call has arrived since `channel` closed. */
   hasOutlivedChannel?: boolean;
+  /**
+   * Whether its calls arrive on other connections than its open telemetry stream, as they do through a balancer that
+   * terminates HTTP/2.
+   */
+  isRelayed: boolean;
   reservation: Reservation;
   /** The size of `reservation`. */
   bytes: number;
@@ -127,7 +132,9 @@ export class Sessions {
     const bytes = entryBytes([key, clientId, session.settings, session.topics]);
     const reservation = this.reserve(described, bytes, before?.reservation);
     if (before !== undefined) this.removeFromIndexes(before);
-    const entered = { ...described, bytes, reservation, seenMs: this.host.clock.monotonicMs(), latestRemote: remote };
+    const seenMs = this.host.clock.monotonicMs();
+    const isRelayed = before?.isRelayed ?? false;
+    const entered = { ...described, bytes, reservation, seenMs, latestRemote: remote, isRelayed };
     this.known.set(key, entered);
     if (session.group === undefined) {
       for (const topic of session.topics) this.produces(entered, topic);
@@ -204,6 +211,8 @@ export class Sessions {
     session.seenMs = this.host.clock.monotonicMs();
     session.latestRemote = call.remote;
     session.hasOutlivedChannel = session.channel?.isClosed === true;
+    if (session.channel !== undefined && !session.hasOutlivedChannel)
+      {session.isRelayed = call.remote !== session.remote;}
     return true;
   }
 

@@ -29,17 +29,16 @@ export class Brokers extends MasterTable {
   lastStoredMs = -Infinity;
   private readonly caller: MasterCaller;
   private readonly signer: RequestSigner;
-  private readonly masterlessSinceMs = new Map<string, number>();
   private nextLookupMs = -Infinity;
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'checksums' | 'random' | 'limits'>,
+    protected override readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'checksums' | 'random' | 'limits'>,
     private readonly client: RemotingClient,
     nameServers: NameServers,
     private readonly own?: Credentials,
     private readonly catalog: RequestCatalog = standardRequests,
   ) {
-    super(host.log, nameServers);
+    super(host, nameServers);
     this.signer = new RequestSigner(host.checksums);
     this.caller = new MasterCaller(host, {
       backoffMs: [20, 400],
@@ -48,17 +47,14 @@ export class Brokers extends MasterTable {
       returnsLimits: true,
       catalog,
     });
-    this.onNewMaster(() => {
-      for (const name of this.masterlessSinceMs.keys()) if (this.hasMaster(name)) this.masterlessSinceMs.delete(name);
-      this.caller.abandonReplaced();
-    });
+    this.onNewMaster(() => this.caller.abandonReplaced());
   }
 
   /**
    * Whether a call has a master to go to, for a caller that takes another group otherwise. No call then misses the
    * master, so this looks for it in the background.
    */
-  isReady(brokerName: string): boolean {
+  isReady(brokerName: string, user: string | undefined): boolean {
     if (this.hasMaster(brokerName)) return true;
     const nowMs = this.host.clock.monotonicMs();
     if (nowMs >= this.nextLookupMs) {
@@ -66,16 +62,7 @@ export class Brokers extends MasterTable {
       // Without name servers the last table stays in use.
       this.refresh().catch(() => {});
     }
-    return this.unlistedMaster(brokerName) !== undefined;
-  }
-
-  /** For how long a group has had no master, counted from the first call that found it so. 0 if it has one. */
-  masterlessMs(brokerName: string): number {
-    if (this.hasMaster(brokerName)) return 0;
-    const nowMs = this.host.clock.monotonicMs();
-    const sinceMs = this.masterlessSinceMs.get(brokerName) ?? nowMs;
-    this.masterlessSinceMs.set(brokerName, sinceMs);
-    return nowMs - sinceMs;
+    return this.unlistedMaster(brokerName, user) !== undefined;
   }
 
   stop(): void {
@@ -88,15 +75,18 @@ export class Brokers extends MasterTable {
    */
   async invoke(brokerName: string, request: OutgoingRequest, context: CallContext): Promise<RemotingCommand> {
     const targetAt = (address: string | undefined) => (address === undefined ? undefined : { brokerName, address });
+    const onFailure = (): void => this.noteFailure(brokerName, userOf(context));
     try {
       const { response } = await this.caller.invoke({
         client: this.clientFor(context),
         lookup: this,
         deadlineMs: context.deadlineMs,
         target: () =>
-          targetAt(this.cachedMaster(brokerName) ?? this.unlistedMaster(brokerName)) ??
+          targetAt(this.cachedMaster(brokerName) ?? this.unlistedMaster(brokerName, userOf(context))) ??
           this.masterOf(brokerName).then(targetAt),
         request: () => request,
+        onRejection: onFailure,
+        onNoResponse: onFailure,
         mayRetry: () => context.mayRetry?.() !== false,
         isAbandoned: () => context.isAbandoned?.() === true,
         onLateResponse: (sent, late) => this.release(brokerName, sent, late, context),

@@ -18,6 +18,8 @@ export interface ResponseTracker {
    * confirmed the response only after the call's deadline.
    */
   readonly mayBeLost: boolean;
+  /** All of it was written while the connection was open, and it is not known to have arrived too late. */
+  readonly wasWritten?: boolean;
   /**
    * Pings the connection, unless such a ping is still unanswered.
    * @returns for how many milliseconds it has been unanswered

@@ -10,41 +10,47 @@ const OUTAGE_WAIT_MS = 3000;
 const ROUTED_OUTAGE_MS = 15_000;
 /** Failures that are further apart belong to different outages. */
 const OUTAGE_GAP_MS = 30_000;
-/** By then, no client has a route to a group that the name servers have stopped listing. */
-const FORGET_MS = 600_000;
 const POLL_MS = 1000;
 
 /** Undefined without access control. */
 type User = string | undefined;
 
-interface Group {
-  listedMs: number;
-  /** Set while the name servers list no master. */
-  masterlessSinceMs: number | undefined;
-  /** The last listed master, until other replicas are listed without it. */
-  lastMaster: string | undefined;
-  /** The users whose requests have failed since the group was last listed. */
-  readonly failedUsers: Set<User>;
-  /** By request code and user, because a master can reject one kind of request only: sends, if its disk is full. */
-  readonly outages: Map<string, { readonly sinceMs: number; lastMs: number }>;
+interface Outage {
+  readonly sinceMs: number;
+  lastMs: number;
 }
+
+type Table = Pick<
+  MasterTable,
+  | 'groups'
+  | 'cachedMaster'
+  | 'cachedReplicas'
+  | 'unlistedMaster'
+  | 'noteFailure'
+  | 'masterlessMs'
+  | 'refresh'
+  | 'onNewMaster'
+>;
 
 const keyOf = (code: number, user: User): string => `${code} ${user ?? ''}`;
 
 /**
- * Tracks which replica groups exist and since when each has been failing, so that requests wait for a failover once per
- * outage and afterwards fail as fast as on a direct connection. Polls the name servers from its first use.
- * A user can make its own requests fail, so failures count only for that user.
+ * Decides how long the remoting port waits for a failing replica group: once per outage, after which requests fail as
+ * fast as on a direct connection. Polls the name servers from its first use.
  */
 export class ReplicaGroups {
-  private readonly groups = new Map<string, Group>();
+  /**
+   * The failures of listed masters, by group and then by request code and user. A master can reject one kind of request
+   * only, such as sends on a full disk, and a user can make its own requests fail.
+   */
+  private readonly outages = new Map<string, Map<string, Outage>>();
   private cancelPoll: Cancel | undefined;
   private watchedSinceMs = 0;
 
   /** @param onUpdate called after each poll, and when a master changes */
   constructor(
     private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>,
-    private readonly table: Pick<MasterTable, 'cachedMaster' | 'cachedReplicas' | 'refresh' | 'onNewMaster'>,
+    private readonly table: Table,
     private readonly onUpdate: () => void,
   ) {
     table.onNewMaster(() => this.update());
@@ -68,45 +74,43 @@ export class ReplicaGroups {
    * @throws ClientError NO_NAME_SERVER, REQUEST_FAILED if none is known yet
    */
   async names(): Promise<readonly string[]> {
-    if (this.groups.size === 0) await this.table.refresh().then(() => this.update());
-    const rank = (name: string): number => (this.table.cachedMaster(name) === undefined ? 1 : 0);
-    return [...this.groups.keys()].sort((a, b) => rank(a) - rank(b));
+    const { table } = this;
+    if (table.groups.size === 0) await table.refresh().then(() => this.update());
+    const rank = (name: string): number => (table.cachedMaster(name) === undefined ? 1 : 0);
+    return [...table.groups.keys()].sort((a, b) => rank(a) - rank(b));
   }
 
   /** The brokers that serve consumers now, one per group at most. */
   addresses(): string[] {
-    return [...this.groups].flatMap(([name, { failedUsers }]) => {
-      const [anyFailed] = failedUsers;
+    return [...this.table.groups].flatMap(([name, group]) => {
+      const [anyFailed] = group.state === 'unlisted' ? group.failedUsers : [];
       return this.table.cachedMaster(name) ?? this.substitute(name, true, anyFailed) ?? [];
     });
   }
 
   /**
-   * Where a direct client would send a request while no master is listed: to the last master of a group that is not
-   * listed at all, as after the restart of a name server; or to a slave, once no election is expected.
+   * Where a direct client would send a request while no master is listed: to the last master of an unlisted group, or
+   * to a slave, once no election is expected.
    */
   substitute(name: string, slaveWillDo: boolean, user: User): string | undefined {
-    if (this.table.cachedMaster(name) !== undefined) return undefined;
-    const [slave] = this.table.cachedReplicas.get(name) ?? [];
-    const group = this.groups.get(name);
-    if (slave === undefined) return group?.failedUsers.has(user) ? undefined : group?.lastMaster;
-    return slaveWillDo && !this.expectsElection(name) ? slave : undefined;
+    const { table } = this;
+    if (table.groups.get(name)?.state !== 'masterless') return table.unlistedMaster(name, user);
+    return slaveWillDo && !this.expectsElection(name) ? table.cachedReplicas.get(name)?.[0] : undefined;
   }
 
   /** Records a failed attempt. @returns whether the outage is recent enough to wait for its end */
   failed(name: string, code: number, user: User): boolean {
-    const group = this.groups.get(name);
-    if (group === undefined) return this.expectsElection(name);
-    if (this.table.cachedMaster(name) === undefined) {
-      group.failedUsers.add(user);
-      return this.expectsElection(name);
-    }
+    this.table.noteFailure(name, user);
+    const group = this.table.groups.get(name);
+    if (group?.state !== 'listed') return this.expectsElection(name);
+
     const nowMs = this.host.clock.monotonicMs();
+    const outages = this.outages.getOrInsertComputed(name, () => new Map());
     const key = keyOf(code, user);
-    let outage = group.outages.get(key);
-    if (outage === undefined || nowMs - outage.lastMs > OUTAGE_GAP_MS) {
+    let outage = outages.get(key);
+    if (outage === undefined || outage.sinceMs < group.sinceMs || nowMs - outage.lastMs > OUTAGE_GAP_MS) {
       outage = { sinceMs: nowMs, lastMs: nowMs };
-      group.outages.set(key, outage);
+      outages.set(key, outage);
     }
     const endMs = outage.sinceMs + OUTAGE_WAIT_MS;
     if (outage.lastMs < endMs && nowMs >= endMs) {
@@ -118,7 +122,7 @@ export class ReplicaGroups {
 
   /** Records that the master has served a request. */
   served(name: string, code: number, user: User): void {
-    const outages = this.groups.get(name)?.outages;
+    const outages = this.outages.get(name);
     if (outages?.size) outages.delete(keyOf(code, user));
   }
 
@@ -132,11 +136,7 @@ export class ReplicaGroups {
   }
 
   private masterlessMs(name: string): number {
-    const nowMs = this.host.clock.monotonicMs();
-    const group = this.groups.get(name);
-    if (group === undefined) return nowMs - this.watchedSinceMs;
-    group.masterlessSinceMs ??= nowMs;
-    return nowMs - group.masterlessSinceMs;
+    return this.table.masterlessMs(name) ?? this.host.clock.monotonicMs() - this.watchedSinceMs;
   }
 
   private poll(): void {
@@ -146,31 +146,7 @@ export class ReplicaGroups {
   }
 
   private update(): void {
-    const { table, groups } = this;
-    const nowMs = this.host.clock.monotonicMs();
-    for (const name of table.cachedReplicas.keys()) {
-      if (!groups.has(name)) {
-        groups.set(name, {
-          listedMs: nowMs,
-          masterlessSinceMs: undefined,
-          lastMaster: undefined,
-          failedUsers: new Set(),
-          outages: new Map(),
-        });
-      }
-    }
-    for (const [name, group] of groups) {
-      const master = table.cachedMaster(name);
-      group.masterlessSinceMs = master === undefined ? (group.masterlessSinceMs ?? nowMs) : undefined;
-      if (table.cachedReplicas.has(name)) {
-        if (master !== group.lastMaster || group.failedUsers.size > 0) group.outages.clear();
-        group.failedUsers.clear();
-        group.lastMaster = master;
-        group.listedMs = nowMs;
-      } else if (nowMs - group.listedMs > FORGET_MS) {
-        groups.delete(name);
-      }
-    }
+    for (const name of this.outages.keys()) if (!this.table.groups.has(name)) this.outages.delete(name);
     this.onUpdate();
   }
 }

@@ -14,7 +14,7 @@ import { RequestCode, ResponseCode, type ExtFields, type RemotingCommand } from 
 import { encodeProperties, DEFAULT_TOPIC } from '@batonmq/message';
 import { withDeadline, type CallContext } from '../access/call-context';
 import { checkBatchSize, mapInWindows } from '../batches';
-import { clientKeyOf, type Call } from '../call';
+import { clientKeyOf, userOf, type Call } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import type { MetadataCache } from '../cluster/metadata-cache';
@@ -120,10 +120,17 @@ export class SendMessage {
     return mapInWindows(call, messages, send, messages.some(({ group }) => group !== undefined) ? 1 : undefined);
   }
 
-  private queueFor({ topic, type, group }: OutgoingMessage, route: TopicRoute): WritableQueue | undefined {
+  private queueFor(
+    { topic, type, group }: OutgoingMessage,
+    route: TopicRoute,
+    user: string | undefined,
+  ): WritableQueue | undefined {
     if (group === undefined) {
       const { brokers } = this.deps;
-      return this.selector.next(route, (name) => brokers.isReady(name) && !this.failing.isAvoided(keyOf(topic, name)));
+      return this.selector.next(
+        route,
+        (name) => brokers.isReady(name, user) && !this.failing.isAvoided(keyOf(topic, name)),
+      );
     }
     return type === MessageType.LITE
       ? this.liteTopics.queueOf(topic, route, group)
@@ -131,7 +138,7 @@ export class SendMessage {
   }
 
   private async sendOne(message: OutgoingMessage, route: TopicRoute, context: CallContext): Promise<Entry> {
-    const { brokerName, queueId } = this.queueFor(message, route) as WritableQueue;
+    const { brokerName, queueId } = this.queueFor(message, route, userOf(context)) as WritableQueue;
     const master = keyOf(message.topic, brokerName);
     this.failing.noteAttempt(master);
     let entry: Entry;
@@ -158,7 +165,7 @@ export class SendMessage {
       header: headerOf(message, brokerName, queueId),
       body: message.body,
     };
-    const mayRetry = (): boolean => brokers.masterlessMs(brokerName) < LONGEST_MS;
+    const mayRetry = (): boolean => (brokers.masterlessMs(brokerName) ?? 0) < LONGEST_MS;
     return brokers.invoke(brokerName, request, { deadlineMs, credentials, user, mayRetry });
   }
 }

@@ -20,6 +20,18 @@ tests:
           - exp_labels: { severity: critical, cluster: c, broker_set: a }
             exp_annotations: { summary: 'group a has no master and rejects sends' }
       - { eval_time: 45s, alertname: BatonMQGroupWithoutMaster, exp_alerts: [] }
+  - name: a master with a closed port fires an alert only if it is not replaced
+    interval: 5s
+    input_series:
+      - { series: 'batonmq_group_master_port_closed{cluster="c",broker_set="a",instance="1"}', values: '0 1x8' }
+      - { series: 'batonmq_group_master_port_closed{cluster="c",broker_set="b",instance="1"}', values: '0 1 0x7' }
+    alert_rule_test:
+      - eval_time: 30s
+        alertname: BatonMQMasterPortClosed
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: c, broker_set: a }
+            exp_annotations:
+              summary: 'no other machine can connect to the master of a, and no replica can take over: open its ports, or stop it and run mqadmin doctor'
   - name: a backlog that holds a filling disk fires an alert with the command that releases it
     interval: 1m
     input_series:

@@ -11,6 +11,12 @@ groups:
         for: 15s
         labels: { severity: critical }
         annotations: { summary: 'group {{ $labels.broker_set }} has no master and rejects sends' }
+      - alert: BatonMQMasterPortClosed
+        expr: max by (cluster, broker_set) (batonmq_group_master_port_closed) == 1
+        for: 15s
+        labels: { severity: critical }
+        annotations:
+          summary: 'no other machine can connect to the master of {{ $labels.broker_set }}, and no replica can take over: open its ports, or stop it and run mqadmin doctor'
       - alert: BatonMQControllersWithoutLeader
         expr: max by (group) (role{peer_id!=""}) < 3
         for: 30s

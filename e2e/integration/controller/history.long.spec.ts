@@ -74,6 +74,37 @@ it('keeps the history unchanged when all controllers restart', async () => {
   expect(await history()).toEqual(before);
 });
 
+describe('a master that dies while the controllers are away is dated by its slave', () => {
+  const OUTAGE_MS = 68_000;
+
+  it.each([
+    ['down', true],
+    ['down', false],
+    ['paused', true],
+    ['paused', false],
+  ])('they were %s; it has restarted: %s', async (how, hasRestarted) => {
+    allowErrorLogs(/role change failed; retrying/);
+    const { cluster, master, incidents, pass, stopTraffic } = await begin(allAck);
+    await stopTraffic();
+    for (const node of cluster.controllers) {
+      if (how === 'down') node.kill();
+      else node.machine.freeze(OUTAGE_MS);
+    }
+    master.kill();
+    await pass(OUTAGE_MS);
+
+    if (hasRestarted) master.start();
+    if (how === 'down') for (const node of cluster.controllers) node.start();
+    await cluster.until('a master serves', 20_000, () => cluster.master !== undefined);
+
+    const [incident] = await incidents();
+    expect(incident?.isStartKnown).toBe(true);
+    expect(incident?.steps[0].cause).toMatch(/master-(lost|disconnected)/);
+    expect(incident?.steps[0].durationMs).toBeGreaterThan(OUTAGE_MS - 1000);
+    expect(incident?.steps[0].durationMs).toBeLessThan(OUTAGE_MS + 20_000);
+  });
+});
+
 describe('an outage in which no election is possible', () => {
   it('is recorded once, changes no epoch, and ends when the master returns', async () => {
     const { cluster, master, slave, masterId, incidents, pass, stopTraffic } = await begin(allAck);

@@ -1,4 +1,5 @@
 import type { Scope } from '@batonmq/host';
+import type { RemotingServer } from '@batonmq/remoting';
 
 /** RocketMQ's keys that concern HA and the broker's role. Times in ms, sizes in bytes. */
 export interface HaOptions {
@@ -88,6 +89,11 @@ export interface RoleListener {
    * @internal
    */
   objectionToFounding?(): Promise<string | undefined>;
+  /**
+   * The port of `brokerAddr`. A master whose port has input from other machines is not replaced as unreachable.
+   * @internal
+   */
+  readonly port?: Pick<RemotingServer, 'hasInputSince'>;
   /** Called with this replica's id before the first role, and after registering again. */
   identified?(brokerControllerId: number): void;
   /**

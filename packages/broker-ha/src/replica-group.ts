@@ -83,7 +83,7 @@ export interface ReplicaGroup extends Lifecycle {
   /** Handles NOTIFY_BROKER_ROLE_CHANGED (1008). */
   handleRoleChanged(request: RemotingCommand): Response;
   /** Handles EXCHANGE_BROKER_HA_INFO (906). */
-  exchangeHaInfo(request: RemotingCommand): Response;
+  exchangeHaInfo(request: RemotingCommand): Response | Promise<Response>;
   /** JSON response body for GET_BROKER_EPOCH_CACHE (1007); undefined in classic mode. */
   epochCache(): Buffer | undefined;
   /** JSON response body for GET_BROKER_HA_STATUS (907). */

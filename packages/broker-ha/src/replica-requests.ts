@@ -34,9 +34,10 @@ export class ReplicaRequests {
       : { code: ResponseCode.SYSTEM_BUSY, remark: rejection };
   }
 
-  exchangeHaInfo(request: RemotingCommand): Response {
-    const { linkProof, masterBrokerId, provenBrokerId, commonOffset } =
+  exchangeHaInfo(request: RemotingCommand): Response | Promise<Response> {
+    const { linkProof, masterBrokerId, provenBrokerId, commonOffset, callBackAt } =
       Requests.ExchangeBrokerHaInfo.header.of(request);
+    if (callBackAt !== undefined) return this.parts.callBacks.callBack(callBackAt);
     if (linkProof !== undefined) {
       const { brokerId } = this.parts.session;
       const mine = provenBrokerId === brokerId;

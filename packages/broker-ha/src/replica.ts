@@ -87,6 +87,7 @@ export class Replica implements Lifecycle {
     });
 
     const client = new RemotingClient(host, { sign: access.sign });
+    const server = new RemotingServer(host, { host: config.bindAddress, port: config.listenPort });
     const service = new ReplicationService(
       host,
       {
@@ -103,12 +104,11 @@ export class Replica implements Lifecycle {
       log,
       client,
       // `write` asks the service each time, so a role change leaves nothing to do here.
-      { becomeMaster: async () => {}, becomeSlave: async () => {} },
+      { becomeMaster: async () => {}, becomeSlave: async () => {}, port: server },
     );
     // Only Java brokers cannot prove their identity, and they cannot hold this log.
     service.trustOnly(() => false);
 
-    const server = new RemotingServer(host, { host: config.bindAddress, port: config.listenPort });
     if (access.interceptor !== undefined) server.router.intercept(access.interceptor);
     server.handle(RequestCode.NOTIFY_BROKER_ROLE_CHANGED, (request) => service.handleRoleChanged(request));
     server.handle(RequestCode.EXCHANGE_BROKER_HA_INFO, (request) => service.exchangeHaInfo(request));

@@ -8,6 +8,7 @@ import { EpochFile } from './epochs/epoch-file';
 import { HaError } from './errors';
 import type { HaOptions, RoleListener } from './options';
 import type { ReplicaLog } from './replica-log';
+import { CallBacks } from './replication/call-backs';
 import { HaClient } from './replication/ha-client';
 import { HaServer } from './replication/ha-server';
 import { highestEpochAt } from './replication/matching-replicas';
@@ -21,6 +22,7 @@ import { FitnessMonitor } from './role/fitness-monitor';
 import { Handover } from './role/handover';
 import { Mastership } from './role/mastership';
 import { PlannedStop } from './role/planned-stop';
+import { PortCheck } from './role/port-check';
 import { RequestedTransfer } from './role/requested-transfer';
 import { RoleChanger } from './role/role-changer';
 import { isBehindNat } from './replication/nat';
@@ -46,6 +48,8 @@ export class ReplicationParts {
   readonly session: ControllerSession;
   readonly roles: RoleChanger;
   readonly disk: DiskWatch;
+  readonly callBacks: CallBacks;
+  readonly port: PortCheck;
   readonly fitness: FitnessMonitor;
   readonly handover: Handover;
   readonly plannedStop: PlannedStop;
@@ -93,6 +97,8 @@ export class ReplicationParts {
     this.roles = this.createRoleChanger();
 
     this.disk = new DiskWatch(host.clock, log);
+    this.callBacks = new CallBacks(remoting, this.replicas, options.brokerAddr);
+    this.port = new PortCheck(host, this);
     this.handover = new Handover(host, log, this.session);
     this.plannedStop = new PlannedStop(host, this);
     this.transfer = new RequestedTransfer(host.clock, this.handover);
@@ -153,6 +159,7 @@ export class ReplicationParts {
       requireListener: () => this.requireListener(),
       elect: () => this.session.elect(),
       requestElection: (response) => this.session.requestElection(response),
+      isPortClosed: () => this.port.shouldDecline(),
       heartbeat: () => this.session.heartbeat(),
       changed: (masterScope) => {
         this.wasMember ||= masterScope !== undefined;
@@ -168,6 +175,7 @@ export class ReplicationParts {
     const { host, options, log, remoting } = this;
     return new Mastership(host, scope, options, log, {
       propose: (proposal) => this.session.propose(proposal),
+      mayContinueAlone: () => this.fitness.mayContinueAlone(),
       readSoon: () => this.session.readSoon(),
       contact: this.session,
       connectionClosed: () => this.session.connectionClosed(),
@@ -192,6 +200,7 @@ export class ReplicationParts {
         maxOffset: log.maxOffset(),
         confirmOffset: log.confirmOffset(),
         truncation: this.truncations.current,
+        masterLostForMs: this.client.masterLostForMs,
         ...this.logReporter.report(),
         ...this.fitness.report(),
       }),

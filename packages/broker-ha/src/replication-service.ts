@@ -255,9 +255,10 @@ export class ReplicationService implements ReplicaGroup {
 
   /**
    * Handles EXCHANGE_BROKER_HA_INFO (906). A master returns its HA address; addresses in the request are ignored. Given
-   * a `linkProof`, a slave echoes it on its HA connection to prove that it owns that connection.
+   * a `linkProof`, a slave echoes it on its HA connection to prove that it owns that connection. Given `callBackAt`, it
+   * first tries to reach that replica.
    */
-  exchangeHaInfo(request: RemotingCommand): Response {
+  exchangeHaInfo(request: RemotingCommand): Response | Promise<Response> {
     return this.requests.exchangeHaInfo(request);
   }
 

@@ -65,10 +65,10 @@ const MUTANTS = {
 };
 
 /** The master accepts sends that reach no slave, and dies. */
-async function masterDiesAhead(chaos: Chaos): Promise<void> {
+async function masterDiesAhead(chaos: Chaos, aheadMs = 200): Promise<void> {
   const { world, replicas } = chaos.group;
   world.partition(['b1'], ['b2', 'b3']);
-  await chaos.trafficFor(200);
+  await chaos.trafficFor(aheadMs);
   replicas[0]?.machine.kill();
 }
 
@@ -117,7 +117,8 @@ async function slaveIsImpersonated(chaos: Chaos): Promise<void> {
   group.byId(3).machine.kill();
   await group.until('b3 has left the set', () => group.state.set.length === 2, 30_000);
   chaos.untrustedPeer.visit(group.byId(1).machine.address, 2, 'says-all').catch(() => {});
-  await masterDiesAhead(chaos);
+  // Longer than a retransmission, because the peer needs several round trips.
+  await masterDiesAhead(chaos, 700);
 }
 
 const LOST = /^\d+ acknowledged messages are lost/;

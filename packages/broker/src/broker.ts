@@ -217,7 +217,7 @@ export class Broker implements Lifecycle {
     core.requests.intercept(auditChanges(host.log, core.catalog));
 
     const listeners = new ClientListeners(core);
-    const roleSwitch = new RoleSwitch(core, hooks, () => this.startOver(), this.roleEvents);
+    const roleSwitch = new RoleSwitch(core, hooks, () => this.startOver(), this.roleEvents, listeners);
     const components = [core, ...hooks.map(lifecycleOf), core.state, core.metadataApplier, listeners, roleSwitch];
     return { core, listeners, components };
   }

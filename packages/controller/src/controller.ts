@@ -151,6 +151,7 @@ export class Controller implements Lifecycle {
         this.leadership?.failover.appeared(broker);
         this.leadership?.history.appeared(broker.brokerName);
       },
+      groupOf: (brokerName) => this.machine.groups.get(brokerName),
       isReachable: async ({ brokerName, brokerId }, reportedAddress) => {
         const address = this.machine.groups.get(brokerName)?.replicas.get(brokerId)?.address ?? reportedAddress;
         return (await this.probe.statusOf(address, brokerName, brokerId)) !== 'absent';

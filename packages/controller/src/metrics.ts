@@ -10,7 +10,7 @@ const ROLES: Readonly<Record<string, number>> = { candidate: 1, follower: 2, lea
 interface Sources {
   readonly counters: ControllerCounters;
   readonly failoverStats: FailoverStats;
-  readonly liveness: Pick<BrokerLiveness, 'living'>;
+  readonly liveness: Pick<BrokerLiveness, 'living' | 'heartbeatsOf'>;
   readonly status: () => Omit<ControllerStatus, 'sets'> & { readonly groups: ReplicaGroups };
   readonly hasMaster: (group: ReplicaGroupState) => boolean;
   readonly unlistedCount: () => number;
@@ -106,6 +106,19 @@ export function controllerMetrics({
         if (role !== 'leader' || !ready) return;
         for (const [broker_set, group] of groups) {
           yield { labels: { cluster: group.clusterName, broker_set }, value: hasMaster(group) ? 1 : 0 };
+        }
+      },
+    },
+    {
+      name: 'batonmq_group_master_port_closed',
+      kind: 'gauge',
+      help: '1 while the master of a replica group runs but no other machine can connect to it; reported only by the controller leader',
+      *read() {
+        const { role, ready, groups } = status();
+        if (role !== 'leader' || !ready) return;
+        for (const [broker_set, { clusterName: cluster, masterBrokerId }] of groups) {
+          const master = liveness.heartbeatsOf(broker_set).find(({ brokerId }) => brokerId === masterBrokerId);
+          yield { labels: { cluster, broker_set }, value: master?.unfit === 'port-closed' ? 1 : 0 };
         }
       },
     },

@@ -40,7 +40,12 @@ export class TestShell extends VirtualTime {
   readonly counters = new ControllerCounters();
   readonly client = new FakeClient();
   readonly probe = new BrokerProbe(this.client);
-  readonly listener = { lost: jest.fn(), appeared: jest.fn(), isReachable: jest.fn(async () => true) };
+  readonly listener = {
+    lost: jest.fn(),
+    appeared: jest.fn(),
+    isReachable: jest.fn(async () => true),
+    groupOf: (name: string) => this.machine.groups.get(name),
+  };
   readonly liveness = new BrokerLiveness(this.host, MINUTE_MS, this.listener);
   readonly unlisted = new UnlistedBrokers(this.host.clock, this.machine, this.liveness);
   readonly enableAdoptBrokers = jest.fn(() => false);

@@ -38,6 +38,7 @@ export class RemotingPeer implements Peer, FrameReceiver {
   lastActiveMs: number;
   /** Monotonic time of the last byte in, or of the connection's start. */
   lastReceivedMs: number;
+  hasReceived = false;
   /** Called whenever a request of this side has timed out. */
   onTimeout: (() => void) | undefined;
   user: string | undefined;
@@ -74,6 +75,7 @@ export class RemotingPeer implements Peer, FrameReceiver {
       data: (bytes) => {
         this.lastActiveMs = this.host.clock.monotonicMs();
         this.lastReceivedMs = this.lastActiveMs;
+        this.hasReceived = true;
         this.reader.push(bytes, this.onCommand);
       },
       drain: () => {

@@ -178,6 +178,14 @@ export class SimMachine implements NetworkNode {
   }
 
   /**
+   * Lets the running process accept one connection every `intervalMs`; 0 ends that. Node.js accepts one in each turn of
+   * its event loop, so an overloaded process takes long to work off the connections that waited during a pause.
+   */
+  slowAccepts(intervalMs: number): void {
+    if (this.process !== undefined) this.process.accepts.intervalMs = intervalMs;
+  }
+
+  /**
    * Resets this machine's end of its connections to the named machines, as a firewall or a relay can. The other end
    * learns of that only when it next sends something that arrives.
    */

@@ -11,6 +11,8 @@ export class SimProcess {
   alive = true;
   /** Virtual time until which the process is suspended. */
   frozenUntil = 0;
+  /** See `SimMachine.slowAccepts`. `nextMs` is the earliest time of the next accept. */
+  readonly accepts = { intervalMs: 0, nextMs: 0 };
   /** Virtual time at which its last blocking call returns. */
   blockedUntil = 0;
   /** Resources to release on exit, in acquisition order. */

@@ -5,6 +5,7 @@ import { WireClient } from '../clients/wire-client';
 import { Damager } from './damager';
 import { DataLossGuard } from './data-loss-guard';
 import {
+  BROKER_PORTS,
   SLOW_ROUND_TRIP_MS,
   type Direction,
   type Fault,
@@ -19,6 +20,8 @@ import { UntrustedPeer } from './untrusted-peer';
 
 const STRANGER = 'stranger';
 const CHECKSUM_LAG_MS = 1500;
+/** How long an overloaded controller takes to accept a connection. */
+const OVERLOADED_ACCEPT_MS = 300;
 /** What the model is told about each node of a lasting fault. */
 const LASTING = {
   dead: { kind: 'kill', target: 'replica', downMs: Infinity },
@@ -214,6 +217,10 @@ export class FaultRunner {
       case 'hung-sync':
         machine.disk.hangSyncs(cluster.world.now() + fault.ms);
         return this.later(fault.ms, () => {});
+      case 'close-ports':
+        return this.closePorts(node, BROKER_PORTS[fault.ports]);
+      case 'pause-controllers':
+        return this.pauseControllers(fault);
       case 'lose-controllers':
         for (const { name } of cluster.controllers) cluster.loseStore(name);
         for (const controller of cluster.controllers) controller.start();
@@ -253,6 +260,19 @@ export class FaultRunner {
     if (seenBy !== 'peers') node.machine.resetConnections(peers);
     if (seenBy === 'node') return;
     for (const name of peers) this.cluster.world.machine(name).resetConnections([node.name]);
+  }
+
+  private closePorts({ name, address }: SimulatedNode, offsets: readonly number[]): void {
+    const listenPort = Number(address.split(':')[1]);
+    for (const offset of offsets) this.cluster.world.blockPort(name, listenPort + offset);
+  }
+
+  private pauseControllers({ ms, overloadMs }: Extract<Fault, { kind: 'pause-controllers' }>): void {
+    for (const { machine } of this.cluster.controllers) {
+      machine.freeze(ms);
+      machine.slowAccepts(OVERLOADED_ACCEPT_MS);
+      this.later(ms + overloadMs, () => machine.slowAccepts(0));
+    }
   }
 
   private crowd({ machine: { disk } }: SimulatedNode, { ms, percent }: Extract<Fault, { kind: 'crowded-disk' }>): void {
@@ -404,5 +424,5 @@ const isLearner = ({ learners }: SimulatedCluster, node: SimulatedNode): boolean
 
 function targetOf(fault: Fault): Target {
   if ('target' in fault) return fault.target;
-  return fault.kind === 'lose-store' ? 'controller' : 'replica';
+  return fault.kind === 'lose-store' || fault.kind === 'pause-controllers' ? 'controller' : 'replica';
 }

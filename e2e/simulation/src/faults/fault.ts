@@ -21,6 +21,8 @@ import { DAMAGES, type Damage } from './damage';
  * - A controller may lose its store while all others are voters.
  * - All controllers of a healthy group may lose their stores, together with the master's disk.
  * - Connections may be reset at any time, at one end or at both. A disk's syncs may hang while its writes succeed.
+ * - A firewall may close a broker's ports, while its own connections still get out.
+ * - All controllers may be paused at once, as with their virtual machines.
  * - A wall clock may temporarily jump by seconds or by a year.
  * - An untrusted peer may impersonate the master and a paused replica.
  *
@@ -66,12 +68,22 @@ export type Fault =
       readonly seenBy: 'node' | 'peers' | 'both';
     }
   | { readonly kind: 'hung-sync'; readonly target: Target; readonly ms: number }
+  | { readonly kind: 'close-ports'; readonly target: Target; readonly ports: keyof typeof BROKER_PORTS }
+  | {
+      readonly kind: 'pause-controllers';
+      readonly ms: number;
+      /** For this long afterwards, they are slow to accept the connections that have waited. */
+      readonly overloadMs: number;
+    }
   | { readonly kind: 'lose-controllers' }
   | { readonly kind: 'switch' }
   | { readonly kind: 'lose-store'; readonly downMs: number }
   | { readonly kind: 'clock'; readonly target: Target; readonly aheadMs: number; readonly ms: number }
   | { readonly kind: 'impersonate'; readonly ms: number }
   | { readonly kind: 'heal' };
+
+/** The ports that a firewall closes, relative to `listenPort`. */
+export const BROKER_PORTS = { all: [-2, 0, 1], clients: [-2, 0], replication: [1] };
 
 /** What a lasting `slow` fault adds to each round trip. */
 export const SLOW_ROUND_TRIP_MS = 300;
@@ -115,6 +127,8 @@ export const FAULT_KINDS = Object.keys({
   reset: 0,
   'hung-sync': 0,
   'lose-controllers': 0,
+  'close-ports': 0,
+  'pause-controllers': 0,
 } satisfies Record<Exclude<Fault['kind'], 'heal'>, 0>);
 
 /** The role of the affected node, resolved when the fault is injected. */
@@ -215,6 +229,18 @@ export function generateReset(prng: Prng): Extract<Fault, { kind: 'reset' }> {
 
 export function generateHungSync(prng: Prng): Fault {
   return { kind: 'hung-sync', target: prng.pick(BROKERS), ms: prng.between(500, 4000) };
+}
+
+export function generateClosedPorts(prng: Prng): Fault {
+  return {
+    kind: 'close-ports',
+    target: prng.pick(BROKERS),
+    ports: prng.pick(['all', 'all', 'clients', 'replication']),
+  };
+}
+
+export function generateControllerPause(prng: Prng): Fault {
+  return { kind: 'pause-controllers', ms: prng.between(200, 4000), overloadMs: 0 };
 }
 
 export function generateSiteFault(prng: Prng): Extract<Fault, { kind: 'site' }> {

@@ -37,7 +37,7 @@ const OF_ALL_NODES: readonly Fault['kind'][] = [
 ];
 /** On a controller, these look like the failure of a broker. */
 const DISCONNECTS: readonly Fault['kind'][] = ['isolate', 'reset'];
-const PARTITIONS: readonly Fault['kind'][] = ['isolate', 'split'];
+const PARTITIONS: readonly Fault['kind'][] = ['isolate', 'split', 'close-ports'];
 /** A master that is healthy and reachable must keep its role despite these. */
 const KEEPS_MASTER: readonly Fault['kind'][] = ['clock', 'slow-link'];
 const PLANNED: readonly Fault['kind'][] = ['switch', 'stop'];
@@ -163,7 +163,7 @@ export class Disruptions {
     return this.periods.some((period) => {
       const { kind, node, toMs } = period;
       if (toMs < atMs || PLANNED.includes(kind) || KEEPS_MASTER.includes(kind)) return false;
-      if (node?.kind === 'controller' && (DISCONNECTS.includes(kind) || kind === 'freeze')) return true;
+      if (node?.kind === 'controller' && [...DISCONNECTS, 'freeze', 'pause-controllers'].includes(kind)) return true;
       return brokers.some((name) => name !== undefined && affects(period, name));
     });
   }

@@ -1,6 +1,8 @@
 import { Prng } from '@batonmq/simulator';
 import {
   FAULT_KINDS,
+  generateClosedPorts,
+  generateControllerPause,
   generateDamage,
   generateFaults,
   generateHungSync,
@@ -47,7 +49,8 @@ const WITHOUT_DAYS: readonly Setting[] = ['classic', 'high-rate', 'hours'];
 const SKIPPED_DAYS = [1, 3, 3, 10, 35];
 /** The other kinds are drawn by steps of their own. */
 const MIXED_KINDS = FAULT_KINDS.filter(
-  (kind) => !['reset', 'hung-sync', 'lose-controllers', 'crowded-disk'].includes(kind),
+  (kind) =>
+    !['reset', 'hung-sync', 'lose-controllers', 'crowded-disk', 'close-ports', 'pause-controllers'].includes(kind),
 );
 const SLOW_SLAVE = { target: 'replica', how: 'slow' } as const;
 /** The workloads whose state a replica must have although it has not copied the older files of the log. */
@@ -73,6 +76,7 @@ export function planScenario(seed: number): ScenarioPlan {
     drawResetsAndHangs,
     drawIncident,
     allowOperatorsLoss,
+    drawClosedPortsAndPauses,
   ];
   const plan = steps.reduce((drawn, step, index) => step(drawn, prng.split(`step ${index}`)), planFeatures(seed));
   const complete = plan.settings.includes('site-restart')
@@ -358,6 +362,19 @@ function drawResetsAndHangs(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
     if (round.faults.length === 0 || prng.chance(0.75)) return round;
     const fault = prng.chance(0.65) ? generateReset(prng) : generateHungSync(prng);
     if (plan.settings.includes('classic') && !isClassic(fault)) return round;
+    return {
+      ...round,
+      faults: [...round.faults, { atMs: prng.next() * round.durationMs, fault, random: prng.next() }],
+    };
+  });
+  return { ...plan, rounds };
+}
+
+function drawClosedPortsAndPauses(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
+  if (plan.settings.includes('classic')) return plan;
+  const rounds = plan.rounds.map((round) => {
+    if (round.faults.length === 0 || prng.chance(0.75)) return round;
+    const fault = prng.chance(0.65) ? generateClosedPorts(prng) : generateControllerPause(prng);
     return {
       ...round,
       faults: [...round.faults, { atMs: prng.next() * round.durationMs, fault, random: prng.next() }],

@@ -15,7 +15,16 @@ interface Expected {
 const DISK: readonly Fault['kind'][] = ['bad-disk', 'full-disk'];
 const POWER: readonly Fault['kind'][] = ['crash', 'crash-all'];
 /** A slow disk stalls a broker during a role change. */
-const DELAYS: readonly Fault['kind'][] = ['isolate', 'split', 'freeze', 'slow-disk', 'hung-sync', 'reset'];
+const DELAYS: readonly Fault['kind'][] = [
+  'isolate',
+  'split',
+  'freeze',
+  'slow-disk',
+  'hung-sync',
+  'reset',
+  'close-ports',
+  'pause-controllers',
+];
 const CLOCK_WENT_BACK = /the clock went back|clock stepped back/;
 
 const EXPECTED: readonly Expected[] = [

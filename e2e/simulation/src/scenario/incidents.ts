@@ -2,13 +2,14 @@
 // begins on a healthy group under load, and is judged before anything is healed.
 import type { Broker } from '@batonmq/broker';
 import type { Prng } from '@batonmq/simulator';
-import type { SimulatedNode } from '@batonmq/testing';
+import { BROKER_NAME, type SimulatedNode } from '@batonmq/testing';
 import type { Operator } from '../diagnosis/operator';
 import type { OutageWatch } from '../diagnosis/outage-watch';
 import { generateReset, type Fault } from '../faults/fault';
 import type { FaultRunner } from '../faults/fault-runner';
-import { survivesLossOfOne } from '../model/guarantees';
+import { guaranteeOf, survivesLossOfOne } from '../model/guarantees';
 import type { Environment } from './environment';
+import { CLOSED_PORT_MS, OVERDUE_SLAVE_LEAVES_MS, ROUND_TRIPS_MS } from './time-limits';
 
 export interface Scene {
   readonly operator: Operator;
@@ -80,7 +81,50 @@ async function lostControllersAndDisk({ environment, runner, operator, master }:
   await operator.restoreService();
 }
 
-export const INCIDENTS = { connectionReset, hungSync, simultaneousStops, lostControllers, lostControllersAndDisk };
+/** A firewall closes the master's ports, perhaps except that for replication. Its own connections still get out. */
+async function closedPorts({ environment, runner, random, operator, master, slaves }: Scene): Promise<void> {
+  const { config } = (master.service as Broker).core;
+  runner.injectNow({ kind: 'close-ports', target: 'master', ports: random.pick(['all', 'all', 'clients']) }, master);
+  await environment.sleep(CLOSED_PORT_MS + ROUND_TRIPS_MS);
+  // With one copy, the master may have acknowledged messages that no slave has.
+  if (guaranteeOf(config).ack === 'one' || !survivesLossOfOne(config, slaves.length + 1)) return;
+  if (!(await operator.machine.send(BROKER_NAME))) environment.fail('a master with closed ports has stopped the group');
+}
+
+/** Clients still reach the master, so it keeps its role unless it needs a slave. */
+async function closedReplicationPort({ environment, runner, operator, master }: Scene): Promise<void> {
+  const { config } = (master.service as Broker).core;
+  const leavesMs = environment.timeouts.haMaxTimeSlaveNotCatchup;
+  runner.injectNow({ kind: 'close-ports', target: 'master', ports: 'replication' }, master);
+  if (!survivesLossOfOne(config, 2)) return environment.sleep(OVERDUE_SLAVE_LEAVES_MS);
+
+  await operator.machine.send(BROKER_NAME);
+  await environment.sleep(leavesMs + ROUND_TRIPS_MS);
+  const serves = (await operator.machine.send(BROKER_NAME)) && environment.cluster.master === master;
+  if (!serves) environment.fail('a master that has only lost its slaves does not serve');
+}
+
+/** No broker has a fault, so the check of elections allows none. */
+async function pausedControllers({ environment, runner, random }: Scene): Promise<void> {
+  const { controllers } = environment.cluster;
+  const ms = random.pick([4000, 12_000, 35_000, 104_000]);
+  const overloadMs = random.pick([0, 10_000]);
+  runner.injectNow({ kind: 'pause-controllers', ms, overloadMs }, random.pick(controllers));
+  environment.isPaused = true;
+  await environment.sleep(ms + overloadMs + environment.timeouts.controllerHeartBeatTimeoutMills + ROUND_TRIPS_MS);
+  environment.isPaused = false;
+}
+
+export const INCIDENTS = {
+  connectionReset,
+  hungSync,
+  simultaneousStops,
+  lostControllers,
+  lostControllersAndDisk,
+  closedPorts,
+  closedReplicationPort,
+  pausedControllers,
+};
 
 export type Incident = keyof typeof INCIDENTS;
 

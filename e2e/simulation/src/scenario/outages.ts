@@ -64,6 +64,17 @@ async function fullDiskOfLastMember(scene: Scene): Promise<void> {
   await untilJudged(scene);
 }
 
+/** The slaves return too late to take over, because the master has acknowledged messages alone. */
+async function closedPortsOfLastMember(scene: Scene): Promise<void> {
+  const { environment, runner, operator, master, slaves } = scene;
+  kill(scene, slaves);
+  await environment.sleep(1000);
+  await operator.machine.send(BROKER_NAME);
+  runner.injectNow({ kind: 'close-ports', target: 'master', ports: 'all' }, master);
+  for (const slave of slaves) slave.start();
+  await untilJudged(scene);
+}
+
 /** Two overlapping partitions, which reach combinations that are not listed here. */
 function lastingPartitions(scene: Scene): Promise<void> {
   const { runner, random, master } = scene;
@@ -113,6 +124,7 @@ export const OUTAGES = {
   slavesAndControllersDown,
   hungDiskOfLastMember,
   fullDiskOfLastMember,
+  closedPortsOfLastMember,
   lastingPartitions,
   slavesLost,
   lastMemberLost,

@@ -24,6 +24,8 @@ const REQUEST_TIMEOUT_MS = 3000;
 const LATE_SLAVE_LEAVES_MS = 5000;
 /** With the default acknowledgements, any slave leaves once a send has waited 2 s, and the next check has run. */
 export const OVERDUE_SLAVE_LEAVES_MS = 2400;
+/** A master whose port is closed has been replaced after this time (docs/evaluation/durability.md). */
+export const CLOSED_PORT_MS = 5000;
 /** Without messages, a late slave returns after this time (docs/evaluation/failover.md). */
 export const LATE_SLAVE_RETURNS_MS = 30_000;
 

@@ -62,7 +62,10 @@ function* electionFaults({ controller, bounds }: Model, state: State): Generator
   }
   const master = replicaOf(state, brokerId);
   const mayResign = seenAs === 'alive' && master.mastership?.set.value.replicatedToAll() === master.log.length;
-  if (mayResign && master.mastership?.set.value.masterEpoch === masterEpoch) {
+  const promisesCopies = bounds.rule.allAckInSyncStateSet || bounds.rule.inSyncReplicas > 1;
+  // A master whose port is closed gets no acks, so it resigns however far its slaves are behind.
+  const mayResignAsUnfit = mayResign || (seenAs === 'alive' && promisesCopies);
+  if (mayResignAsUnfit && master.mastership?.set.value.masterEpoch === masterEpoch) {
     const { group } = controller.request(state, { brokerId, resignedEpoch: masterEpoch, isUnfit: true });
     if (group !== state.group) yield { name: `${brokerId} resigns as unfit`, next: { ...state, group } };
   }
@@ -71,13 +74,7 @@ function* electionFaults({ controller, bounds }: Model, state: State): Generator
     if (group !== state.group) yield { name: `${brokerId} resigns`, next: { ...state, group } };
   }
   // An operator switches the master, and the pause of sends has ended too early.
-  if (
-    phase.kind !== 'serving' ||
-    seenAs !== 'alive' ||
-    !(bounds.rule.allAckInSyncStateSet || bounds.rule.inSyncReplicas > 1)
-  ) {
-    return;
-  }
+  if (phase.kind !== 'serving' || seenAs !== 'alive' || !promisesCopies) return;
   for (const id of state.group.syncStateSet.filter((one) => one !== brokerId)) {
     const { group } = controller.request(state, { brokerId: id, designateElect: true });
     if (group.phase.kind === 'provisional' && !group.phase.isImposed) {

@@ -15,6 +15,7 @@ export type BrokerNode = SimulatedNode<Broker>;
 type Path = 'direct' | 'remoting' | 'grpc';
 
 export const HA_PORT = 10_912;
+export const CLIENT_PORTS = [10_909, 10_911];
 /** Longer than any test runs. */
 export const FOREVER_MS = 86_400_000;
 const TOPIC = 'orders';

@@ -13,6 +13,7 @@ export const OF_REPLICA_GROUP: readonly Kind[] = [
   'master-cut-off',
   'wrong-route',
   'no-route',
+  'master-port-closed',
   'too-few-in-sync',
   'too-few-joined',
   'too-few-copies',

@@ -434,6 +434,17 @@ it.each([
   expect(warningsOf(cluster).map(({ kind }) => kind)).toEqual(warnings);
 });
 
+it.each([undefined, 'timed out'])(
+  'names a master whose port is closed once, if its own request ends with %s',
+  (problem) => {
+    const group = healthy().replicaGroups?.get('broker-a') as ReplicaGroup;
+    const inSync = group.inSync.map((one) => (one.brokerAddress === MASTER ? { ...one, unfit: 'port-closed' } : one));
+    const replicaGroups = new Map([['broker-a', { ...group, inSync }]]);
+    const cluster = { ...healthy(), replicaGroups, brokers: [{ ...broker(0, MASTER), problem }, broker(2, SLAVE)] };
+    expect(findingsOf(cluster).map(({ kind }) => kind)).toEqual(['master-port-closed']);
+  },
+);
+
 it('shows recent log entries only under a finding about their server, and warns only of errors that recur', () => {
   const entry = { level: 'error', count: 3, agoMs: 2000, isRecurring: false } as const;
   const log = [

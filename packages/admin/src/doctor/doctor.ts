@@ -9,7 +9,7 @@ import { deniedControllers, possiblyDeniedControllers } from './checks/controlle
 import { appliedCommands, equalStates } from './checks/controller-states';
 import { etcd, oneHistory, oneLeader, quorum, votes } from './checks/controllers';
 import { lossySettings, mixedFlushing } from './checks/durability';
-import { formerlyUnreachable, unfitReplicas } from './checks/fitness';
+import { closedMasters, formerlyUnreachable, unfitReplicas } from './checks/fitness';
 import { gaps } from './checks/gaps';
 import { groupSettings } from './checks/group-settings';
 import { completeness, registeredGroups } from './checks/inventory';
@@ -74,6 +74,7 @@ const CHECKS: readonly Check[] = [
   unlistedBrokers,
   registeredGroups,
   masters,
+  closedMasters,
   reachable,
   disk,
   spaceHolders,

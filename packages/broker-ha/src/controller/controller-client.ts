@@ -16,6 +16,8 @@ export interface ControllerClientOptions {
   readonly fetchControllerAddrByDnsLookup?: boolean | undefined;
   /** The connection to a controller is closed after this long without a response. */
   readonly silenceMs: number;
+  /** The last request on such a connection. It tells the controller that the end of the connection is no failure. */
+  readonly reconnectNotice?: () => OutgoingRequest | undefined;
 }
 
 const FIND_TIMEOUT_MS = 1000;
@@ -269,7 +271,7 @@ export class ControllerClient {
       this.pendingSinceMs.set(address, now);
     } else if (now - pendingSince > this.options.silenceMs) {
       this.pendingSinceMs.set(address, now);
-      this.remoting.closeAddress(address);
+      this.remoting.closeAddress(address, this.options.reconnectNotice?.());
     }
     const response = await this.remoting.invoke(address, request, timeoutMs);
     this.pendingSinceMs.delete(address);

@@ -89,7 +89,10 @@ export class ControllerSession implements Contact {
     private readonly ports: SessionPorts,
   ) {
     const silenceMs = options.controllerHeartBeatTimeoutMills;
-    this.controller = new ControllerClient(host, remoting, { ...options, silenceMs }, () => this.connectionClosed());
+    const reconnectNotice = (): OutgoingRequest | undefined =>
+      this.sendsHeartbeats ? this.buildHeartbeat({ isReconnecting: true }) : undefined;
+    const clientOptions = { ...options, silenceMs, reconnectNotice };
+    this.controller = new ControllerClient(host, remoting, clientOptions, () => this.connectionClosed());
     this.registration = new Registration(host, options, this.controller);
     this.watchdogHeartbeat = new WatchdogHeartbeat(host, options, remoting, () => this.controller.addresses);
     this.pause = new InterruptibleSleep(host.timers);
@@ -140,7 +143,7 @@ export class ControllerSession implements Contact {
   /** Stops heartbeats and disconnects, so that the controllers elect another master. Polling continues. */
   suspendHeartbeats(reason: Leaving): void {
     // A second announcement would make the controllers count this broker as alive again.
-    const announcement = this.suspended || !this.isRegistered ? undefined : this.buildHeartbeat(reason);
+    const announcement = this.sendsHeartbeats ? this.buildHeartbeat({ leaving: reason }) : undefined;
     this.suspended = true;
     this.controller.closeConnections(announcement);
     this.readSoon();
@@ -158,7 +161,7 @@ export class ControllerSession implements Contact {
   }
 
   heartbeat(): void {
-    if (this.isRegistered && !this.suspended) this.controller.heartbeat(this.buildHeartbeat());
+    if (this.sendsHeartbeats) this.controller.heartbeat(this.buildHeartbeat());
   }
 
   /**
@@ -306,10 +309,15 @@ export class ControllerSession implements Contact {
     await this.controller.call(this.buildHeartbeat()).catch(() => {});
   }
 
-  private buildHeartbeat(leaving = this.leaving): OutgoingRequest {
+  private get sendsHeartbeats(): boolean {
+    return this.isRegistered && !this.suspended;
+  }
+
+  private buildHeartbeat(notice?: Pick<HeartbeatValues, 'leaving' | 'isReconnecting'>): OutgoingRequest {
     const { controllerHeartBeatTimeoutMills: timeoutMs, brokerElectionPriority: priority } = this.options;
-    const { id } = this;
-    return heartbeatRequest(this.options, { ...this.ports.heartbeatFields(), id, timeoutMs, priority, leaving });
+    const { id, leaving } = this;
+    const fields = this.ports.heartbeatFields();
+    return heartbeatRequest(this.options, { ...fields, id, timeoutMs, priority, leaving, ...notice });
   }
 
   private periodMs(): number {

@@ -5,6 +5,10 @@ import { decodeReply, type OutgoingRequest, type RemotingCommand } from '@batonm
 const PERIOD_MS = 200;
 const BURST = 16;
 
+type Condition = Partial<Record<'alive' | 'learner' | 'stopping', boolean | undefined>>;
+
+const isStaying = ({ alive, learner, stopping }: Condition): boolean => alive === true && !learner && !stopping;
+
 /** Caches the registered addresses of this group's replicas. Entries are kept while the controllers are unreachable. */
 export class ReplicaAddresses {
   private addresses: ReadonlyMap<number, string> = new Map();
@@ -53,9 +57,16 @@ export class ReplicaAddresses {
   async staying(): Promise<number[] | undefined> {
     const group = await this.fetch().catch(() => undefined);
     if (group === undefined) return undefined;
+    return [...group.inSyncReplicas, ...group.notInSyncReplicas].filter(isStaying).map(({ brokerId }) => brokerId);
+  }
+
+  /** Asks a controller for the other replicas that are `staying` and fit; none if it does not respond. */
+  async fitAddresses(selfId: number): Promise<string[]> {
+    const group = await this.fetch().catch(() => undefined);
+    if (group === undefined) return [];
     return [...group.inSyncReplicas, ...group.notInSyncReplicas]
-      .filter(({ alive, learner, stopping }) => alive && !learner && !stopping)
-      .map(({ brokerId }) => brokerId);
+      .filter((replica) => replica.brokerId !== selfId && isStaying(replica) && !replica.unfit)
+      .map(({ brokerAddress }) => brokerAddress);
   }
 
   /**

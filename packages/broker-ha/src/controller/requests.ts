@@ -12,6 +12,7 @@ type Names = Pick<HaOptions, 'brokerClusterName' | 'brokerName' | 'brokerAddr'>;
 export interface FitnessReport {
   readonly unfit?: string | undefined;
   readonly wasUnreachable?: true | undefined;
+  readonly asksForCall?: true | undefined;
 }
 
 /** Why a broker closes its connections to the controllers; see `Requests.BrokerHeartbeat`. */
@@ -27,6 +28,8 @@ export interface HeartbeatValues extends LogReport, FitnessReport {
   readonly priority: number;
   readonly leaving?: Leaving | undefined;
   readonly truncation?: Truncation | undefined;
+  readonly masterLostForMs?: number | undefined;
+  readonly isReconnecting?: true | undefined;
 }
 
 export function heartbeatRequest(names: Names, values: HeartbeatValues): OutgoingRequest {
@@ -45,6 +48,9 @@ export function heartbeatRequest(names: Names, values: HeartbeatValues): Outgoin
     isDamaged: values.isDamaged,
     unfit: values.unfit,
     wasUnreachable: values.wasUnreachable,
+    asksForCall: values.asksForCall,
+    masterLostForMs: values.masterLostForMs,
+    isReconnecting: values.isReconnecting,
     isLowOnSpace: values.isLowOnSpace,
     logStart: values.logStart,
     unexpiredStart: values.unexpiredStart,

@@ -1,6 +1,13 @@
 /** Why a broker is unfit (docs/internals/replication.md, "An unfit master"). */
 export interface Problem {
-  readonly kind: 'disk-failed' | 'disk-hung' | 'disk-full' | 'cannot-write' | 'unreachable' | 'deleting';
+  readonly kind:
+    | 'disk-failed'
+    | 'disk-hung'
+    | 'disk-full'
+    | 'cannot-write'
+    | 'port-closed'
+    | 'unreachable'
+    | 'deleting';
   /** For the log. */
   readonly reason: string;
   /** It was seen a moment ago, but not now. It is still reported, but is no reason to hand over. */

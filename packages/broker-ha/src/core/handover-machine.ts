@@ -29,7 +29,8 @@ export type HandoverEvent = 'caught-up' | 'lagging' | 'replaced' | 'unsupported'
 export interface HandoverPlan {
   /** The replica that needs the whole log. Default: every member, because the controller may elect any of them. */
   readonly successorId?: number;
-  readonly catchUpMs: number;
+  /** Without it, the master does not wait. That loses nothing only if each acknowledged message is on a slave. */
+  readonly catchUpMs?: number;
   /** What the master tells the controller. Without it, the master does not ask for the election. */
   readonly resignsAs?: 'stopping' | 'unfit';
   readonly electionMs: number;
@@ -58,6 +59,14 @@ export const groupStopPlan = (catchUpMs: number): HandoverPlan => ({
 /** An unfit master waits only briefly: it can try again later, and its pops pause too. */
 export const UNFIT_PLAN: HandoverPlan = {
   catchUpMs: 1000,
+  resignsAs: 'unfit',
+  electionMs: 0,
+  ifImpossible: 'resumed',
+  ifNoElection: 'resumed',
+};
+
+/** The slaves' acks cannot arrive at a closed port. What they lack was never acknowledged, and is truncated later. */
+export const CLOSED_PORT_PLAN: HandoverPlan = {
   resignsAs: 'unfit',
   electionMs: 0,
   ifImpossible: 'resumed',

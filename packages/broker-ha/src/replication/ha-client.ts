@@ -79,6 +79,8 @@ export class HaClient {
   private masterConfirm = 0;
   private caughtUpAtMs: number | undefined;
   private bodyAtMs = -Infinity;
+  /** When the present master was last known to run, if no packet has arrived since the connection to it ended. */
+  private lostAtMs: number | undefined;
   private readonly backoff: Backoff;
   private readonly logLimiter: OncePerMinute;
 
@@ -97,6 +99,12 @@ export class HaClient {
   /** When this process last received the end of its master's confirmed log; undefined if it never has. Monotonic. */
   get caughtUpMs(): number | undefined {
     return this.caughtUpAtMs;
+  }
+
+  /** For how long this slave has been without the master that it had reached; undefined while it hears from it. */
+  get masterLostForMs(): number | undefined {
+    const sinceMs = this.lostAtMs ?? (this.link?.transferring === true ? this.silentSinceMs(this.link) : undefined);
+    return sinceMs === undefined ? undefined : Math.round(this.host.clock.monotonicMs() - sinceMs);
   }
 
   /** Whether the master has reported, well after the last message arrived, that it has no further ones. */
@@ -131,6 +139,7 @@ export class HaClient {
   detach(): void {
     this.scope?.end();
     this.master = undefined;
+    this.lostAtMs = undefined;
     const { link } = this;
     if (link !== undefined) {
       link.close();
@@ -278,6 +287,7 @@ export class HaClient {
     });
 
     this.masterConfirm = confirmOffset;
+    this.lostAtMs = undefined;
     const end = bodyBytes > 0 ? offset + bodyBytes : this.log.maxOffset();
     if (bodyBytes > 0) this.bodyAtMs = link.lastReadMs;
     if (end >= confirmOffset) this.caughtUpAtMs = link.lastReadMs;
@@ -331,10 +341,16 @@ export class HaClient {
       : scope.timers.every(COMPLETE_POLL_MS, () => link.closeIfLearnerChanged());
     const reason = await link.done;
     cancelPoll?.();
+    if (!scope.hasEnded) this.lostAtMs ??= this.silentSinceMs(link) ?? this.host.clock.monotonicMs();
     await link.whenIdle();
     if (this.link === link) this.link = undefined;
     if (!scope.hasEnded) this.ports.onLost();
     if (reason !== undefined) throw reason;
+  }
+
+  /** The time of the last packet, if even an idle master would have sent another. */
+  private silentSinceMs({ lastReadMs }: MasterLink): number | undefined {
+    return this.host.clock.monotonicMs() - lastReadMs > this.options.haSendHeartbeatInterval ? lastReadMs : undefined;
   }
 
   private onTransfer(master: Master): void {

@@ -1,6 +1,6 @@
 import { holdNext, resultOf } from '../../test/stubs/calls';
-import { LOG_END, masterOf } from '../../test/stubs/stub-master';
-import { UNFIT_PLAN } from '../core/handover-machine';
+import { LOG_END, ONE_COPY, masterOf } from '../../test/stubs/stub-master';
+import { CLOSED_PORT_PLAN, UNFIT_PLAN } from '../core/handover-machine';
 import type { HaOptions } from '../options';
 import { DiskWatch } from './disk-watch';
 import { FitnessMonitor } from './fitness-monitor';
@@ -24,6 +24,7 @@ function monitored(slaveIds = [2], changes: Partial<HaOptions> = {}) {
   const deps = {
     options: master.options,
     disk: new DiskWatch(master.host.clock, master.log),
+    port: { isClosed: false, asksControllers: false, watch: jest.fn(), isClosedNow: jest.fn(async () => false) },
     mastership: master.mastership as Mastership | undefined,
     session: { heartbeat: jest.fn(), suspendHeartbeats: jest.fn(), resumeHeartbeats: jest.fn() },
     replicas: { standby: jest.fn(async () => ({ candidateIds: [1, 2], hasSuccessor: true })) },
@@ -217,5 +218,30 @@ describe('a master that needs its slave', () => {
     await world.run(12_000);
 
     expect(handover.run).toHaveBeenCalledTimes(handovers);
+  });
+});
+
+describe('a master whose port is closed', () => {
+  function closed(changes?: Partial<HaOptions>) {
+    const broker = monitored([2], changes);
+    broker.port.isClosed = true;
+    broker.port.isClosedNow.mockResolvedValue(true);
+    return broker;
+  }
+
+  it.each([
+    ['at once if its slaves have all acknowledged messages', {}, CLOSED_PORT_PLAN],
+    ['only after they have caught up otherwise', ONE_COPY, UNFIT_PLAN],
+  ])('hands over %s', async (_name, changes, plan) => {
+    const { handover, mastership, world } = closed(changes);
+    await world.run(2 * ONE_CHECK_MS);
+    expect(handover.run.mock.calls).toEqual([[mastership, plan]]);
+  });
+
+  it.each([true, false])('keeps its last slave only if that can take over: %s', async (hasSuccessor) => {
+    const { monitor, replicas, world } = closed();
+    replicas.standby.mockResolvedValue({ candidateIds: [1, 2], hasSuccessor });
+    await world.run(2 * ONE_CHECK_MS);
+    expect(await monitor.mayContinueAlone()).toBe(!hasSuccessor);
   });
 });

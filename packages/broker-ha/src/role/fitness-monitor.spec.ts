@@ -25,6 +25,7 @@ it('waits longer for the disk after each step-down, and less again after a perio
         controllerHeartBeatTimeoutMills: 10_000,
         haSendHeartbeatInterval: 5000,
       },
+      port: { isClosed: false, asksControllers: false, watch: jest.fn(), isClosedNow: jest.fn() },
       replicas: { standby: jest.fn() },
       handover: { run: jest.fn() },
       plannedStop: { hasBegun: false },

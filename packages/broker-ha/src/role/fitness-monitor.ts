@@ -3,19 +3,21 @@ import { Backoff } from '@batonmq/host/internals';
 import type { ControllerSession } from '../controller/controller-session';
 import type { ReplicaAddresses } from '../controller/replica-addresses';
 import type { FitnessReport } from '../controller/requests';
-import { mayHoldConfirmOffset, type AckRule } from '../core/ack-rule';
+import { mayHoldConfirmOffset, promisesCopies, type AckRule } from '../core/ack-rule';
 import { decideFitness, type FitnessDecision, type FitnessFacts, type Problem } from '../core/fitness-rule';
-import { UNFIT_PLAN } from '../core/handover-machine';
+import { CLOSED_PORT_PLAN, UNFIT_PLAN } from '../core/handover-machine';
 import { Reachability } from '../core/reachability';
 import type { HaOptions } from '../options';
 import { OncePerMinute } from '../replication/once-per-minute';
 import type { DiskWatch } from './disk-watch';
 import type { Handover } from './handover';
 import type { Mastership } from './mastership';
+import type { PortCheck } from './port-check';
 
 export interface FitnessDeps {
   readonly options: AckRule & Pick<HaOptions, 'controllerHeartBeatTimeoutMills' | 'haSendHeartbeatInterval'>;
   readonly disk: DiskWatch;
+  readonly port: Pick<PortCheck, 'isClosed' | 'asksControllers' | 'watch' | 'isClosedNow'>;
   readonly mastership: Mastership | undefined;
   readonly session: Pick<ControllerSession, 'heartbeat' | 'suspendHeartbeats' | 'resumeHeartbeats'>;
   readonly replicas: Pick<ReplicaAddresses, 'standby'>;
@@ -40,6 +42,10 @@ const DELETION_RETRY_MS = 60_000;
 
 const slowLimitOf = (patienceMs: number): number => Math.min(SLOW_FACTOR * patienceMs, PATIENCE_MS.max);
 
+const PORT_CLOSED: Problem = {
+  kind: 'port-closed',
+  reason: 'no other machine can connect to this broker; check brokerIP1, listenPort and the firewall',
+};
 const UNREACHABLE: Problem = {
   kind: 'unreachable',
   reason: 'running slaves could not copy from this broker; check brokerIP2, haListenPort and the firewall',
@@ -62,6 +68,8 @@ export class FitnessMonitor {
   private nextQueryMs = 0;
   /** The running candidates, by the last query in the present shortage of members. */
   private candidateIds: readonly number[] = [];
+  /** A controller has said that no replica can do better, since `problem` began. */
+  private lacksSuccessor = false;
   /** Set while a cleaning pass waits. It lets that pass continue. */
   private allowDeletion: (() => void) | undefined;
   private delaysDeletionsFromMs = 0;
@@ -82,7 +90,20 @@ export class FitnessMonitor {
   }
 
   report(): FitnessReport {
-    return { unfit: this.problem?.kind, wasUnreachable: this.reachability.wasUnreachable || undefined };
+    return {
+      unfit: this.problem?.kind,
+      wasUnreachable: this.reachability.wasUnreachable || undefined,
+      asksForCall: this.deps.port.asksControllers || undefined,
+    };
+  }
+
+  /**
+   * Whether this master may drop its last slave. No replica could replace it afterwards, so it must not if its port
+   * is closed. Never rejects.
+   */
+  async mayContinueAlone(): Promise<boolean> {
+    const { mastership, port } = this.deps;
+    return mastership === undefined || !(await port.isClosedNow(mastership.set)) || this.lacksSuccessor;
   }
 
   start(): void {
@@ -120,7 +141,8 @@ export class FitnessMonitor {
       return;
     }
 
-    const { disk, mastership } = this.deps;
+    const { disk, port, mastership } = this.deps;
+    port.watch(mastership?.set);
     if (mastership?.isPaused !== true) this.watchSlaves(nowMs);
     const deadDisk = disk.failure() ?? this.findHungDisk(nowMs);
     this.setProblem(deadDisk ?? disk.rejection() ?? this.findOtherProblem(nowMs), nowMs);
@@ -202,9 +224,10 @@ export class FitnessMonitor {
   }
 
   private findOtherProblem(nowMs: number): Problem | undefined {
-    const { mastership, disk } = this.deps;
+    const { mastership, disk, port } = this.deps;
     const hungDisk = mastership === undefined ? disk.overdueSync(slowLimitOf(PATIENCE_MS.min)) : undefined;
     if (hungDisk !== undefined) return hungDisk;
+    if (port.isClosed) return PORT_CLOSED;
     if (this.reachability.isUnreachable(nowMs)) return UNREACHABLE;
     return this.allowDeletion && DELETING;
   }
@@ -214,6 +237,7 @@ export class FitnessMonitor {
     this.problem = problem;
     if (problem?.kind === before?.kind) return;
     this.handOverAtMs = nowMs + this.firstWaitMs(nowMs);
+    this.lacksSuccessor = false;
     // The last response was about another problem.
     if (this.nextQueryMs !== Infinity) this.nextQueryMs = nowMs;
     this.deps.session.heartbeat();
@@ -226,7 +250,7 @@ export class FitnessMonitor {
   private firstWaitMs(nowMs: number): number {
     // An unreachable master has waited already. A deletion cannot wait long, and cannot make the role circle either,
     // because the former master lacks the files afterwards.
-    if (this.problem === UNREACHABLE) return 0;
+    if (this.problem === PORT_CLOSED || this.problem === UNREACHABLE) return 0;
     return this.problem === DELETING ? PATIENCE_MS.min : this.patienceMs.valueAt(nowMs);
   }
 
@@ -270,15 +294,17 @@ export class FitnessMonitor {
 
   private keepRole(): void {
     const { reason } = this.problem as Problem;
+    this.lacksSuccessor = true;
     this.allowDeletion?.();
     if (!this.logLimiter.due('no successor')) return;
     this.host.log.warn({ reason }, 'keeping the master role, because no complete replica can do better');
   }
 
   private async handOver(): Promise<void> {
-    const { handover, mastership } = this.deps;
+    const { handover, mastership, options } = this.deps;
     this.host.log.warn({ reason: this.problem?.reason }, 'handing the master role to another replica');
-    await handover.run(mastership as Mastership, UNFIT_PLAN);
+    const plan = this.problem === PORT_CLOSED && promisesCopies(options) ? CLOSED_PORT_PLAN : UNFIT_PLAN;
+    await handover.run(mastership as Mastership, plan);
     const nowMs = this.now();
     this.patienceMs.raise(nowMs);
     this.handOverAtMs = nowMs + this.patienceMs.valueAt(nowMs);

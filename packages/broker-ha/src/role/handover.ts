@@ -70,13 +70,15 @@ export class Handover {
   private async catchUp({ mastership, plan, pause }: Attempt): Promise<HandoverEvent> {
     const { log } = this;
     const { set } = mastership;
-    const { successorId } = plan;
+    const { successorId, catchUpMs } = plan;
+    if (catchUpMs === undefined) return 'caught-up';
+
     const copiedEnd = (): number => (successorId === undefined ? set.replicatedToAll() : set.ackOf(successorId));
     const lagBytes = (): number => log.maxOffset() - copiedEnd();
     const isDurable = (): boolean => (log.durableOffset?.() ?? Infinity) >= log.maxOffset();
     // Sends in progress may wait for any member, which must not delay a named successor.
     const awaitsSends = (): boolean => successorId === undefined && (mastership.waiting > 0 || !isDurable());
-    await waitUntil(this.host, () => pause.hasEnded || (lagBytes() <= 0 && !awaitsSends()), plan.catchUpMs);
+    await waitUntil(this.host, () => pause.hasEnded || (lagBytes() <= 0 && !awaitsSends()), catchUpMs);
 
     if (pause.hasEnded) return 'replaced';
     if (lagBytes() <= 0) return 'caught-up';

@@ -1,6 +1,6 @@
 import { ROCKETMQ_NOT_CAUGHT_UP_MS } from '@batonmq/config';
 import { errorFields, type Host, type Scope } from '@batonmq/host';
-import { requiredMembers } from '../core/ack-rule';
+import { promisesCopies, requiredMembers } from '../core/ack-rule';
 import { ConfirmBarriers } from '../core/confirm-barriers';
 import { confirmLimit, waitsForDisk } from '../core/confirm-limit';
 import { Lease, LEASE_CHECK_INTERVAL_MS, type Contact } from '../core/lease';
@@ -20,6 +20,8 @@ import type { SlaveListener } from '../replication/ha-server';
 export interface MastershipPorts {
   /** Asks the controller for a set. Never throws. */
   propose(proposal: Proposal): Promise<ProposalOutcome>;
+  /** See `FitnessMonitor.mayContinueAlone`. */
+  mayContinueAlone(): Promise<boolean>;
   /** Polls the controller immediately. */
   readSoon(): void;
   /** A live view, whose getters read the clock only when they are needed. */
@@ -391,6 +393,7 @@ export class Mastership implements SlaveListener {
 
   /** Syncs before a shrink, because the copies on removed members no longer count (`lazy-flush`). */
   private async propose(proposal: Proposal): Promise<ProposalOutcome> {
+    const isAllowed = this.leavesNoSuccessor(proposal) ? this.ports.mayContinueAlone() : undefined;
     try {
       if (proposal.syncedOffset !== undefined) await this.makeDurable();
     } catch (error) {
@@ -398,12 +401,19 @@ export class Mastership implements SlaveListener {
       this.host.log.error({ ...errorFields(error) }, 'failed to sync the log; not shrinking the SyncStateSet');
       return { kind: 'rejected' };
     }
+    if (isAllowed !== undefined && !(await this.scope.wait(isAllowed))) return { kind: 'rejected' };
     if (proposal.heldConfirmOffset === undefined) return this.ports.propose(proposal);
     // Slaves acknowledge bytes, so the confirm offset may lie inside a message, which a slave drops when it restarts.
     return this.ports.propose({
       ...proposal,
       heldConfirmOffset: Math.min(proposal.heldConfirmOffset, this.log.confirmedEnd()),
     });
+  }
+
+  /** Whether the last slave would leave the set, without staying eligible, although it has all confirmed messages. */
+  private leavesNoSuccessor({ ids, heldConfirmOffset }: Proposal): boolean {
+    const dropsLastSlave = ids.length === 1 && this.set.ids.length > 1;
+    return dropsLastSlave && heldConfirmOffset === undefined && promisesCopies(this.options);
   }
 
   private adopted(): void {

@@ -1,6 +1,6 @@
 import { Scope, codeOf, errorFields, type Host } from '@batonmq/host';
 import { Backoff, isScopeEnded } from '@batonmq/host/internals';
-import { mayHoldConfirmOffset, type AckRule } from '../core/ack-rule';
+import { mayHoldConfirmOffset, promisesCopies, type AckRule } from '../core/ack-rule';
 import { decideRole, mustFence, type ElectionResponse, type RoleAssignment, type OwnRole } from '../core/role-machine';
 import type { EpochFile } from '../epochs/epoch-file';
 import { HaError } from '../errors';
@@ -32,6 +32,8 @@ export interface RoleChangerDeps {
   elect(): Promise<RoleAssignment | undefined>;
   /** Accepts this broker's election of that epoch, or gives it up. */
   requestElection(response: ElectionResponse): Promise<RoleAssignment | undefined>;
+  /** See `PortCheck.shouldDecline`. */
+  isPortClosed(): Promise<boolean>;
   /** The controllers should receive a new report of this replica's log. */
   heartbeat(): void;
   /** @param masterScope set if the role is master */
@@ -289,12 +291,22 @@ export class RoleChanger {
     client.detach();
 
     const inherited = declined.offsetIn(epochs.lastEpoch()) ?? acknowledgedEnd(log);
-    this.watch.start(epoch, (waitedMs) => {
-      this.host.log.warn({ epoch, waitedMs }, 'no progress towards serving as master; giving up the election');
+    const giveUp = (): void => {
       if (epochs.lastEpoch() === epoch) declined.save(epoch, inherited);
       this.declinedEpoch = epoch;
       this.attempt?.end();
+    };
+    this.watch.start(epoch, (waitedMs) => {
+      this.host.log.warn({ epoch, waitedMs }, 'no progress towards serving as master; giving up the election');
+      giveUp();
     });
+
+    // With one copy, the next choice may lack messages that this broker has.
+    if (promisesCopies(this.deps.rule) && (await attempt.wait(this.deps.isPortClosed()))) {
+      this.host.log.warn({ epoch }, 'no other machine can connect to this broker; giving up the election');
+      this.watch.stop();
+      giveUp();
+    }
 
     await attempt.wait(client.whenIdle());
     // Not abandoned, because the next role must not begin during a truncation.

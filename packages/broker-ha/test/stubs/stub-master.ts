@@ -23,6 +23,7 @@ export function mastershipPorts() {
         hasEligibleReplicas: heldConfirmOffset !== undefined,
       };
     }),
+    mayContinueAlone: jest.fn(async () => true),
     readSoon: jest.fn(),
     contact: { msSinceContact: 0, hasSeenClose: false },
     connectionClosed: jest.fn(),

@@ -44,6 +44,7 @@ export function unregisteredBroker(changes: Partial<HaOptions> = {}) {
     requestElection: jest.fn(async (response: ElectionResponse): Promise<RoleAssignment | undefined> => {
       return elected(SELF, 'acceptedEpoch' in response ? response.acceptedEpoch : response.declinedEpoch);
     }),
+    isPortClosed: jest.fn(async () => false),
     heartbeat: jest.fn(),
     changed: jest.fn(),
   };

@@ -190,6 +190,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '主从切换可能拒绝合法用户，或恢复已撤销的权限',
     '排除该原因，并为两个 Broker 配置相同的 innerClientAuthenticationCredentials；参见 docs/operations/manual.md 的“Move the users”',
   ],
+  'master-port-closed': [
+    '{name} 的主节点 {address} 在运行，但其他机器都无法连接它，也没有副本接管',
+    '发往该副本组的消息会失败，且已确认的消息可能只存在于该主节点上',
+    '在防火墙中开放它的端口，并检查其 brokerIP1；如果做不到，停止它并再次运行 doctor，它会指出应选举的副本及会丢失的数据',
+  ],
   'master-unreachable': [
     '{name} 的主节点 {address} 在路由中，但无响应：{problem}',
     '发往该副本组的消息会失败',

@@ -195,8 +195,8 @@ export const chinese = {
     '{who} 连接未断，但不再有心跳：进程卡死，或者机器断电、断网。',
   'Disk failure': '磁盘故障',
   'Unfit master': '主节点无法胜任',
-  '{who} handed over because of its disk, or because no slave reached it.':
-    '{who} 因磁盘问题或从节点无法连接而移交了主节点角色。',
+  '{who} handed over because of its disk, or because others could not reach it.':
+    '{who} 因磁盘问题或其他节点无法连接而移交了主节点角色。',
   '{who} stepped down because its disk failed or did not respond.': '{who} 因磁盘故障或无响应而主动让位。',
   '{who} was gone, and the controller cannot tell why.': '{who} 已失联，Controller 无法判断原因。',
   '{who} restarted before the controller missed it.': '{who} 在 Controller 察觉之前已经重启。',

@@ -18,7 +18,7 @@ import { liveBroker, liveBrokers, type LiveView } from './live-view';
  * - adopted: the group came from another controller or a saved state.
  */
 export type ElectionCause =
-  | `master-${DepartureReason | 'lost' | 'restarted' | 'unfit'}`
+  | `master-${DepartureReason | 'restarted' | 'unfit'}`
   | 'election-not-accepted'
   | 'longer-log'
   | 'broker-request'

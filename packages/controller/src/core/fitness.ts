@@ -19,7 +19,7 @@ export function canDoBetter(replica: FitnessReport, master: FitnessReport): bool
     case 'deleting':
       return replica.unfit === undefined && replica.isLowOnSpace !== true && !lacksFilesOf(replica, master);
     default:
-      // The master's disk is known to reject sends, while the network of a former master may have been repaired.
+      // The master is known to acknowledge no sends, while the network of a former master may have been repaired.
       return replica.unfit === undefined || replica.unfit === 'unreachable';
   }
 }

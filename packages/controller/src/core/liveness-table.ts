@@ -26,6 +26,7 @@ export interface Heartbeat extends BrokerKey, FitnessReport {
   readonly electionPriority: number;
   /** See `Requests.BrokerHeartbeat`. */
   readonly leaving?: string | undefined;
+  readonly masterLostForMs?: number | undefined;
   readonly truncatedEpoch?: number | undefined;
   readonly truncatedBytes?: number | undefined;
   readonly truncatedConfirmedBytes?: number | undefined;
@@ -37,11 +38,13 @@ export const LOWEST_PRIORITY = 2_147_483_647;
 const DEFAULT_LIMITS = { brokers: 200_000, brokersOfOneName: 1000 };
 /** A view is written to the Raft log, and a heartbeat is untrusted input. */
 const MAX_REASON_LENGTH = 32;
+/** The broker is about to open a new one. */
+const NO_CONNECTION = -1;
 
 interface Entry {
   heartbeat: Heartbeat;
   lastMs: number;
-  /** The newest connection that carried a heartbeat of this broker. */
+  /** The newest connection that carried a heartbeat of this broker, or `NO_CONNECTION`. */
   connection: number;
   /** When the connection closed or the heartbeat expired. The entry is kept for one more timeout. */
   lostMs: number | undefined;
@@ -95,6 +98,14 @@ export class LivenessTable {
     return entries.map(keyOf);
   }
 
+  /** The broker has given up this connection, so that only the expiry of its heartbeat can show that it is gone. */
+  release(key: BrokerKey, connection: number): void {
+    const entry = this.find(key);
+    if (entry?.connection !== connection) return;
+    this.detach(entry);
+    entry.connection = NO_CONNECTION;
+  }
+
   /**
    * Marks a broker as lost although its connection is open, for example after it restarted.
    * @returns whether there was a live record
@@ -136,10 +147,11 @@ export class LivenessTable {
     return entry !== undefined && isAlive(entry, nowMs) ? nowMs - entry.lastMs : undefined;
   }
 
-  /** The current connection; undefined unless the broker is alive. */
+  /** The current connection; undefined unless the broker is alive and has one. */
   connectionOf(key: BrokerKey, nowMs: number): number | undefined {
     const entry = this.find(key);
-    return entry !== undefined && isAlive(entry, nowMs) ? entry.connection : undefined;
+    if (entry === undefined || entry.connection === NO_CONNECTION) return undefined;
+    return isAlive(entry, nowMs) ? entry.connection : undefined;
   }
 
   /** Whether the broker is known and its heartbeat has not expired at `nowMs` (on the clock used for heartbeats). */

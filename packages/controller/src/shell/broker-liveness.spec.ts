@@ -58,6 +58,7 @@ const setUp = () => {
   const listener = {
     lost: (brokers: readonly { brokerId: number }[]) => void lost.push(...brokers.map(({ brokerId }) => brokerId)),
     appeared: () => {},
+    groupOf: () => undefined,
     isReachable: async () => broker.isReachable,
   };
   const liveness = new BrokerLiveness(host, 5000, listener);
@@ -160,26 +161,77 @@ describe('known-losses: busy-is-not-dead: the controller stalls for longer than 
     host.pass(9000);
     expect([lost, liveness.isAlive(key)]).toEqual([[], true]);
   });
-  test('a broker whose connection has closed meanwhile is lost after the grace period, before its heartbeat expires', () => {
+  test('a broker whose connection has closed meanwhile is lost when the controller has listened for as long again', () => {
     const { host, lost, liveness } = setUp();
     host.stall(7000);
     liveness.peerClosed(peer);
-    host.pass(2001);
+    host.pass(6800);
+    expect(lost).toEqual([]);
+    host.pass(200);
     expect([lost, liveness.isAlive(key)]).toEqual([[1], false]);
   });
-  test('a second stall gets a grace period too, but an endless series does not', () => {
+  test('a long stall is forgiven although short ones have preceded it', () => {
     const { host, lost } = setUp();
-    const lostAfterStall = (): number => {
+    for (const ms of [400, 400, 400, 400, 400, 104_000]) {
+      host.stall(ms);
+      host.pass(0);
+    }
+    host.pass(9000);
+    expect(lost).toEqual([]);
+  });
+  test('a process that is always late still loses a silent broker', () => {
+    const { host, lost } = setUp();
+    for (let stalls = 0; stalls < 70; stalls++) {
       host.stall(30_000);
       host.pass(0);
-      return lost.length;
-    };
-    expect(Array.from({ length: 4 }, lostAfterStall)).toEqual([0, 0, 0, 1]);
+    }
+    expect(lost).toEqual([1]);
   });
-  test('a broker that really was silent is lost three seconds later', () => {
+  test('a broker that really was silent is lost ten seconds later', () => {
     const { host, lost } = setUp();
     host.stall(30_000);
-    host.pass(3001);
+    host.pass(10_000);
+    expect(lost).toEqual([1]);
+  });
+});
+
+describe('a connection that the broker has given up', () => {
+  const other = { ...peer, id: 2 } as unknown as Peer;
+
+  test('may end before the next one is read', () => {
+    const { host, lost, liveness } = setUp();
+    liveness.reconnects(key, peer);
+    liveness.peerClosed(peer);
+    host.pass(9000);
+    liveness.heartbeat(heartbeat, other);
+    host.pass(9000);
+    expect(lost).toEqual([]);
+
+    liveness.peerClosed(other);
+    expect(lost).toEqual([1]);
+  });
+
+  test('may be read after the next one, while the broker is too slow for a probe', async () => {
+    const { host, lost, liveness, broker } = setUp();
+    const abandoned = { ...other, closed: false };
+    liveness.heartbeat(heartbeat, abandoned);
+    await Promise.resolve();
+
+    broker.isReachable = false;
+    liveness.reconnects(key, abandoned);
+    abandoned.closed = true;
+    liveness.peerClosed(abandoned);
+    host.pass(1000);
+    await Promise.resolve();
+
+    expect(lost).toEqual([]);
+  });
+
+  test('keeps a dead broker alive only until its heartbeat expires', () => {
+    const { host, lost, liveness } = setUp();
+    liveness.reconnects(key, peer);
+    liveness.peerClosed(peer);
+    host.pass(10_001);
     expect(lost).toEqual([1]);
   });
 });

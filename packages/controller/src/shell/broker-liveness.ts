@@ -3,17 +3,15 @@ import type { Peer } from '@batonmq/remoting';
 import { LRUCache } from '@batonmq/host/lru-cache';
 import { DEFAULT_HEARTBEAT_TIMEOUT_MS, LivenessTable, type BrokerKey, type Heartbeat } from '../core/liveness-table';
 import type { LiveView } from '../core/live-view';
+import { withLossOfMaster, type Departure } from '../core/departure';
+import { ObserverClock } from '../core/observer-clock';
 import { ConflictingHeartbeats, nameOf } from './conflicting-heartbeats';
 import { Departures } from './departures';
 import type { ReplicaGroupState } from '../core/replica-group-state';
 import { staleReplicas, markStale, type StaleReplica } from '../core/stale-replicas';
 
-/** A timer delayed by more than this indicates a process stall; heartbeats may be unread. */
-const STALL_MS = 200;
-/** Brokers give up on a controller that is silent for long. Each must reconnect, and then send its next heartbeat. */
-const LONGEST_GRACE_MS = 3000;
-/** A process can stall again before it has read them. One that is always late must still expire brokers. */
-const MAX_GRACES = 3;
+/** A pause of this process is noticed with this precision. */
+const TICK_MS = 100;
 const MAX_LAST_HEARTBEATS = 20_000;
 
 export interface LivenessListener {
@@ -23,6 +21,7 @@ export interface LivenessListener {
   appeared(broker: BrokerKey): void;
   /** Probes the broker at its registered address, or at the reported one if it is not registered. */
   isReachable(broker: BrokerKey, reportedAddress: string): Promise<boolean>;
+  groupOf(brokerName: string): ReplicaGroupState | undefined;
 }
 
 /**
@@ -43,12 +42,10 @@ export class BrokerLiveness {
   /** Called after each heartbeat, by broker name. */
   private readonly waiters = new Map<string, Set<() => void>>();
   private cancelCheck: Cancel = () => {};
-  private checkDueMs = Number.POSITIVE_INFINITY;
-  /** After a stall, liveness is evaluated as of this time until pending heartbeats are read. */
-  private frozenMs: number | undefined;
-  private graces = 0;
-  /** Brokers reconnect to a controller that does not respond, so these closes count only after the stall. */
-  private readonly closedDuringStall = new Set<number>();
+  private readonly clock = new ObserverClock();
+  private isTicking = false;
+  /** When each connection closed, if that was while this controller listened. Its broker may have reconnected. */
+  private readonly unjudgedCloses = new Map<number, number>();
   private stopped = false;
   private readonly departures: Departures;
 
@@ -64,12 +61,18 @@ export class BrokerLiveness {
     if (peer.closed || this.stopped) return;
     this.peers.set(peer.id, peer);
     const primary = this.table.connectionOf(heartbeat, this.effectiveNowMs());
-    if (primary === undefined || primary === peer.id || this.closedDuringStall.has(primary)) {
+    if (primary === undefined || primary === peer.id || this.unjudgedCloses.has(primary)) {
       // The broker has moved to this connection, so the heartbeats that arrived on it earlier were no conflict.
       if (primary !== undefined && primary !== peer.id) this.conflicts.forget(heartbeat);
       return this.count(heartbeat, peer);
     }
     if (this.conflicts.add({ heartbeat, peer, heardMs: this.now() })) void this.checkConflict(heartbeat, peer);
+  }
+
+  /** The broker is closing this connection because it got no responses, as during a pause of this controller. */
+  reconnects(key: BrokerKey, peer: Peer): void {
+    this.table.release(key, peer.id);
+    this.conflicts.release(key, peer);
   }
 
   /** If a live broker cannot be probed from here, probes prove nothing, and the newest connection counts. */
@@ -82,8 +85,7 @@ export class BrokerLiveness {
   private count(heartbeat: Heartbeat, peer: Peer): void {
     const appeared = this.table.heartbeat(heartbeat, peer.id, this.now());
     this.departures.heard(heartbeat);
-    // An overdue check is the only evidence of a stall, so it must not be replaced.
-    if (this.table.nextDeadlineMs < this.checkDueMs && this.stallStartMs() === undefined) this.armCheck();
+    if (!this.isTicking) this.armCheck();
     if (appeared) this.listener.appeared(heartbeat);
     for (const check of this.waiters.get(heartbeat.brokerName) ?? []) check();
   }
@@ -103,8 +105,13 @@ export class BrokerLiveness {
 
   peerClosed(peer: Peer): void {
     if (!this.peers.delete(peer.id)) return;
-    if (this.stallStartMs() !== undefined) this.closedDuringStall.add(peer.id);
+    if (this.isListening) this.unjudgedCloses.set(peer.id, this.now());
     else this.lost(this.table.connectionClosed(peer.id, this.now()));
+  }
+
+  /** Whether this controller has just been paused, so that the silence of a broker proves nothing. */
+  get isListening(): boolean {
+    return this.clock.isListening(this.host.clock.monotonicMs());
   }
 
   /** Whether the broker is bound to a connection other than `peer`. */
@@ -126,7 +133,8 @@ export class BrokerLiveness {
       this.departures.add(last, 'disconnected');
     }
     this.retainLastHeartbeats(brokers);
-    const contested = this.conflicts.ended(nowMs).filter((key) => this.table.isAlive(key, nowMs));
+    const ended = this.isListening ? [] : this.conflicts.ended(nowMs);
+    const contested = ended.filter((key) => this.table.isAlive(key, nowMs));
     if (this.stopped) return;
     const gone = brokers.filter((key) => {
       const isContested = this.conflicts.latest(key, nowMs) !== undefined;
@@ -177,7 +185,25 @@ export class BrokerLiveness {
 
   view(brokerName: string): LiveView {
     const view = this.table.view(brokerName, this.effectiveNowMs());
-    return { ...view, atMs: this.host.clock.wallMs(), departures: this.departures.of(brokerName) };
+    const atMs = this.host.clock.wallMs();
+    return { ...view, atMs, departures: this.departuresIn(brokerName, atMs) };
+  }
+
+  private departuresIn(brokerName: string, atMs: number): readonly Departure[] | undefined {
+    const departures = this.departures.of(brokerName);
+    const group = this.listener.groupOf(brokerName);
+    if (group?.masterBrokerId === undefined) return departures;
+    const master = { clusterName: group.clusterName, brokerName, brokerId: group.masterBrokerId };
+    if (this.isAlive(master)) return departures;
+
+    const slaves = this.heartbeatsOf(brokerName).filter(({ brokerId }) => group.syncStateSet.includes(brokerId));
+    const lostForMs = slaves.map((one) => one.masterLostForMs && one.masterLostForMs + this.ageOf(one));
+    const wasHeard = this.lastHeartbeatOf(master) !== undefined;
+    return withLossOfMaster(departures, { brokerId: master.brokerId, wasHeard, lostForMs, atMs });
+  }
+
+  private ageOf(heartbeat: Heartbeat): number {
+    return this.table.silenceOf(heartbeat, this.now()) ?? 0;
   }
 
   /** The members that must not be elected because another one has more acknowledged messages. */
@@ -234,52 +260,44 @@ export class BrokerLiveness {
   }
 
   private now(): number {
-    return this.host.clock.monotonicMs();
+    return this.clock.now(this.host.clock.monotonicMs());
   }
 
-  /** The time at which liveness is evaluated: now, or the start of a process stall. */
+  /** The time at which liveness is evaluated. */
   private effectiveNowMs(): number {
-    return this.stallStartMs() ?? this.now();
+    return this.clock.judgedUntil(this.host.clock.monotonicMs());
   }
 
-  private stallStartMs(): number | undefined {
-    return this.frozenMs ?? (this.now() - this.checkDueMs > STALL_MS ? this.checkDueMs : undefined);
-  }
-
-  /**
-   * Schedules the next check. It approaches the earliest possible expiry by halves: only a late check reveals a stall,
-   * and a stall that ended just after the expiry would not delay a check at that moment.
-   */
-  private armCheck(delayMs?: number): void {
-    this.cancelCheck();
+  private armCheck(): void {
     if (this.stopped) return;
-    const untilDeadlineMs = Math.max(0, this.table.nextDeadlineMs - this.now()) + 1;
-    const stepMs = untilDeadlineMs > 2 * STALL_MS ? Math.ceil(untilDeadlineMs / 2) : untilDeadlineMs;
-    const waitMs = delayMs ?? Math.min(stepMs, this.maxCheckIntervalMs);
-    this.checkDueMs = this.now() + waitMs;
+    const untilDeadlineMs = this.isListening ? Infinity : Math.max(0, this.table.nextDeadlineMs - this.now()) + 1;
+    const waitMs = Math.min(untilDeadlineMs, TICK_MS, this.maxCheckIntervalMs);
+    this.isTicking = true;
+    this.clock.expectTick(this.host.clock.monotonicMs(), waitMs);
     this.cancelCheck = this.host.timers.after(waitMs, () => this.check());
   }
 
   private check(): void {
-    const lateMs = this.now() - this.checkDueMs;
-    if (lateMs > STALL_MS && this.graces++ < MAX_GRACES) {
-      this.frozenMs ??= this.checkDueMs;
-      const fields = { lateMs: Math.round(lateMs) };
-      this.host.log.warn(fields, 'event loop stalled; reading pending heartbeats before expiring brokers');
-      this.armCheck(Math.min(lateMs, LONGEST_GRACE_MS));
-      return;
-    }
-    this.frozenMs = undefined;
-    this.graces = 0;
-    const closed = [...this.closedDuringStall].flatMap((id) => this.table.connectionClosed(id, this.now()));
-    this.closedDuringStall.clear();
-    const expired = this.table.expire(this.now());
+    const lateMs = Math.round(this.clock.tick(this.host.clock.monotonicMs()));
+    if (lateMs > 0)
+      {this.host.log.warn({ lateMs }, 'event loop stalled; reading pending heartbeats before expiring brokers');}
+
+    const untilMs = this.effectiveNowMs();
+    const closed = this.judgeCloses(untilMs);
+    const expired = this.table.nextDeadlineMs < untilMs ? this.table.expire(untilMs) : [];
     this.armCheck();
     for (const { key, connection } of expired) {
       this.noteSilence(key);
       this.dropConnection(key, connection);
     }
     this.lost([...closed, ...expired.map(({ key }) => key)]);
+  }
+
+  /** @returns the brokers that have not moved to another connection */
+  private judgeCloses(untilMs: number): BrokerKey[] {
+    const due = [...this.unjudgedCloses].filter(([, closedMs]) => closedMs <= untilMs).map(([id]) => id);
+    for (const id of due) this.unjudgedCloses.delete(id);
+    return due.flatMap((id) => this.table.connectionClosed(id, this.now()));
   }
 
   /** A slow broker reconnects; a dead one must not leak its connection. */

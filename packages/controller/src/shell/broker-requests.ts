@@ -45,17 +45,23 @@ export class BrokerRequests {
 
   /** Runs on followers too, so that a new leader knows the live brokers. */
   private heartbeat(header: RequestHeader<typeof Requests.BrokerHeartbeat>, peer: Peer): Outcome {
-    const { brokerId, heartbeatTimeoutMills, electionPriority, ...rest } = header;
+    const { brokerId, heartbeatTimeoutMills, electionPriority, isReconnecting, asksForCall, ...rest } = header;
     if (brokerId === undefined) {
       return { code: ResponseCode.CONTROLLER_INVALID_REQUEST, remark: 'Heart beat with empty brokerId' };
     }
     this.deps.resolveAhead?.(header.brokerAddr);
     const timeoutMs = Math.max(0, heartbeatTimeoutMills ?? DEFAULT_HEARTBEAT_TIMEOUT_MS);
-    this.deps.liveness.heartbeat(
-      { ...rest, brokerId, timeoutMs, electionPriority: electionPriority ?? LOWEST_PRIORITY },
-      peer,
-    );
+    const heartbeat = { ...rest, brokerId, timeoutMs, electionPriority: electionPriority ?? LOWEST_PRIORITY };
+    if (isReconnecting === true) this.deps.liveness.reconnects(heartbeat, peer);
+    else this.deps.liveness.heartbeat(heartbeat, peer);
+    if (asksForCall === true) this.call(header.brokerName, brokerId);
     return { code: ResponseCode.SUCCESS, remark: 'Heart beat success' };
+  }
+
+  /** The broker only looks whether a request arrives (docs/internals/replication.md, "Closed ports"). */
+  private call(brokerName: string, brokerId: number): void {
+    const address = this.deps.machine.groups.get(brokerName)?.replicas.get(brokerId)?.address;
+    if (address !== undefined) void this.deps.probe.inspect(address, brokerId);
   }
 
   private getReplicaInfo(header: RequestHeader<typeof Requests.ControllerGetReplicaInfo>): Promise<Outcome> {

@@ -35,6 +35,14 @@ export class ConflictingHeartbeats {
     this.byBroker.delete(nameOf(key));
   }
 
+  /** The broker has given up this connection, so that its end says nothing about the others. */
+  release(key: BrokerKey, peer: Peer): void {
+    const name = nameOf(key);
+    const others = this.byBroker.get(name)?.filter((received) => received.peer.id !== peer.id) ?? [];
+    if (others.length === 0) this.byBroker.delete(name);
+    else this.byBroker.set(name, others);
+  }
+
   /**
    * Removes heartbeats that expired or whose connection closed.
    * @returns the affected brokers

@@ -78,7 +78,7 @@ export class HungMasterDetector {
     this.activeMs += Math.min(nowMs - this.lastMs, MAX_CHECK_GAP_MS);
     this.lastMs = nowMs;
     const { machine, timeoutMs } = this.deps;
-    const scope = this.deps.leadership();
+    const scope = this.deps.liveness.isListening ? undefined : this.deps.leadership();
     const limitMs = timeoutMs() - PROBE_TIMEOUT_MS;
     for (const [brokerName, lastBeats] of this.lastBeats) {
       const group = machine.groups.get(brokerName);
@@ -131,7 +131,7 @@ export class HungMasterDetector {
 
       const isSilent = (liveness.silenceOf(key) ?? 0) > PROBE_TIMEOUT_MS;
       const isSame = this.deps.machine.groups.get(brokerName)?.masterEpoch === masterEpoch;
-      if (!isSilent || !isSame || scope.hasEnded) return;
+      if (!isSilent || !isSame || scope.hasEnded || liveness.isListening) return;
 
       this.host.log.warn({ ...key, masterEpoch }, 'watchdog heartbeats stopped; treating the master as hung');
       const lastBeats = this.lastBeats.get(brokerName);

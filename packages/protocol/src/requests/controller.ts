@@ -54,6 +54,12 @@ export const BrokerHeartbeat = defineRequest({
     unfit: optional(text()),
     /** BatonMQ extension: no slave reached the broker when it was last master. */
     wasUnreachable: optional(flag(false)),
+    /** BatonMQ extension: asks the controller for any request, so that the broker sees whether its port is open. */
+    asksForCall: optional(flag(false)),
+    /** BatonMQ extension: for how long this slave has been without its master. */
+    masterLostForMs: optional(int64()),
+    /** BatonMQ extension: the broker closes this connection for lack of responses, and continues on a new one. */
+    isReconnecting: optional(flag(false)),
     /** BatonMQ extension: the disk is above diskMaxUsedSpaceRatio. */
     isLowOnSpace: optional(flag(false)),
     /** BatonMQ extension: the offsets at which the broker's log, and its first unexpired file, begin. */

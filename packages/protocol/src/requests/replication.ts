@@ -27,6 +27,10 @@ const exchangeHaInfoFields = {
   provenBrokerId: optional(int64()),
   /** BatonMQ extension, in the response: whether the nonce was echoed. provenBrokerId is then the responder's id. */
   linkProven: optional(flag(false)),
+  /** BatonMQ extension: asks the receiver to send a request to this address, which is that of another replica. */
+  callBackAt: optional(text()),
+  /** BatonMQ extension, in the response: whether that request got a response. */
+  hasCalledBack: optional(flag(false)),
   /** BatonMQ extension, in the response: a `syncFromLastFile` slave also gets older files with pending messages. */
   sendsHeldLog: optional(flag(false)),
   /** BatonMQ extension, in the response: this broker's HA port accepts TLS like its other ports. */

@@ -76,12 +76,22 @@ export class ConnectAttempt {
         return back.send('reset');
       }
       const accepted = new SimConnection(this.wire, listener.process, there, back, remote, local);
-      this.wire.loop.after(0, listener.process, () => accept(listener, accepted));
+      this.acceptInTurn(listener, accepted, 0);
     });
     const reusesReadBuffer = this.address.readBufferBytes !== undefined;
     const connection = new SimConnection(this.wire, process, back, there, local, remote, reusesReadBuffer);
     this.settle();
     this.resolve(connection);
+  }
+
+  private acceptInTurn(listener: SimListener, connection: SimConnection, delayMs: number): void {
+    const { loop } = this.wire;
+    const { accepts } = listener.process;
+    loop.after(delayMs, listener.process, () => {
+      if (loop.now() < accepts.nextMs) return this.acceptInTurn(listener, connection, accepts.nextMs - loop.now());
+      accepts.nextMs = loop.now() + accepts.intervalMs;
+      accept(listener, connection);
+    });
   }
 
   private fail(code: 'CONNECT_FAILED' | 'CONNECT_TIMEOUT', text: string): void {

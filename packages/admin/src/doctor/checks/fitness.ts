@@ -28,9 +28,19 @@ const isFormerlyUnreachable = ({ reason, isMaster }: UnfitReplica): boolean => r
 const findingOf = ({ address, name, reason }: UnfitReplica): Finding =>
   finding('replica-unfit', `fitness of ${address}`, { address, name, reason });
 
+/** Such a master hands over within seconds if it can. `doctor` itself may run on its machine, and reach it. */
+export const closedMasters: Check = (cluster) =>
+  unfitIn(cluster)
+    .filter(({ reason, isMaster }) => reason === 'port-closed' && isMaster)
+    .map(({ address, name }) =>
+      finding('master-port-closed', `port of ${address}`, { address, name }, [`broker ${address}`]),
+    );
+
 /** Reports the replicas that are unfit now, unless another check names the cause. */
 export const unfitReplicas: Check = (cluster) => {
-  const causes = [disk, rejections, overdueWork, closedReplicationPorts].flatMap((check) => check(cluster));
+  const causes = [disk, rejections, overdueWork, closedReplicationPorts, closedMasters].flatMap((check) =>
+    check(cluster),
+  );
   const explained = new Set(causes.map(({ values }) => values['address']));
   return unfitIn(cluster)
     .filter((replica) => !isFormerlyUnreachable(replica) && !explained.has(replica.address))

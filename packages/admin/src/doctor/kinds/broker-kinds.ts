@@ -152,6 +152,14 @@ export const BROKER_KINDS = {
     remedy:
       'the warning "limit reached" in the log of the proxy names the user and the reason; reduce that load, raise the limit, or add a proxy',
   },
+  'master-port-closed': {
+    severity: 'critical',
+    section: 'no-master',
+    what: 'the master {address} of {name} runs, but no other machine can connect to it, and no replica has taken over',
+    why: 'sends to the group fail, and the master may have the only copy of acknowledged messages',
+    remedy:
+      'open its ports in the firewall, and check its brokerIP1; if that is impossible, stop it and run doctor again, which names the replica to elect and what is lost',
+  },
   'master-unreachable': {
     severity: 'critical',
     section: 'failing-sends',

@@ -29,6 +29,11 @@ export class ClientListeners implements Lifecycle {
     return (this.servers[0] as RemotingServer).port;
   }
 
+  /** See `RemotingServer.hasInputSince`. */
+  hasInputSince(sinceMs: number, includesThisMachine: boolean): boolean {
+    return this.servers.some((server) => server.hasInputSince(sinceMs, includesThisMachine));
+  }
+
   /** @throws HostError ADDRESS_IN_USE */
   async start(): Promise<void> {
     for (const server of this.servers) await server.start();

@@ -24,7 +24,11 @@ const CAUSES: Partial<Record<string, readonly [Tone, label: Text, text: Text]>> 
     '{who} went silent with its connection open: it froze, or its machine lost power or network.',
   ],
   'master-disk-failed': ['bad', 'Disk failure', '{who} stepped down because its disk failed or did not respond.'],
-  'master-unfit': ['warning', 'Unfit master', '{who} handed over because of its disk, or because no slave reached it.'],
+  'master-unfit': [
+    'warning',
+    'Unfit master',
+    '{who} handed over because of its disk, or because others could not reach it.',
+  ],
   'master-lost': ['bad', 'Master lost', '{who} was gone, and the controller cannot tell why.'],
   'master-restarted': ['warning', 'Master restarted', '{who} restarted before the controller missed it.'],
   'election-not-accepted': ['warning', 'Elected broker did not accept', '{who} was elected, but did not take over.'],

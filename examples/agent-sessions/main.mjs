@@ -13,7 +13,6 @@ const cluster = new LocalCluster({
   directory,
   nameServers: 1,
   brokers: 2,
-  brokerProperties: { allAckInSyncStateSet: 'true' },
 });
 let worker;
 let gateway;

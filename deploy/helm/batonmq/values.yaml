@@ -63,11 +63,10 @@ brokers:
   replicas: 3
   # Further replicas of each group, which copy its log but are never elected.
   learners: 0
-  properties:
-    # Acknowledge a send only when every replica that could be elected has it.
-    allAckInSyncStateSet: true
-    # minInSyncReplicas is 2 with three or more replicas, which rejects sends rather than acknowledge a single copy.
-    # With fewer replicas it is 1. A value given here replaces that default.
+  # minInSyncReplicas is 2 with three or more replicas, which rejects sends rather than acknowledge a single copy.
+  # With fewer replicas it is 1. If you set inSyncReplicas or haContinueWhenCutOff, allAckInSyncStateSet is true, so
+  # that a send still waits for every replica that could be elected. A value given here replaces these defaults.
+  properties: {}
   # Timeout of the preStop hook, which waits until another replica can take over.
   handOverSeconds: 120
   storage: { persistent: true, size: 100Gi, className: '' }

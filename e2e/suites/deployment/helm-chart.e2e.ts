@@ -113,6 +113,16 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
   });
 
   it.each([
+    [{}, undefined],
+    [{ properties: { inSyncReplicas: 2 } }, 'true'],
+    [{ brokers: { properties: { haContinueWhenCutOff: true } } }, 'true'],
+    [{ brokers: { properties: { inSyncReplicas: null } } }, undefined],
+    [{ brokers: { properties: { inSyncReplicas: 2, allAckInSyncStateSet: false } } }, 'false'],
+  ])('gives the brokers of %j an allAckInSyncStateSet of %s', async (values, expected) => {
+    expect(keysOf(await renderChart(values), 'broker-a')['allAckInSyncStateSet']).toBe(expected);
+  });
+
+  it.each([
     [{}, '2'],
     [{ replicas: 5 }, '2'],
     [{ replicas: 2, learners: 1 }, '1'],

@@ -12,6 +12,14 @@
   "controllerAddr" (include "batonmq.controllers" (list $ 9877 false)) }}
 {{- if $isLearner }}{{ $_ := set $fixed "asyncLearner" true }}{{ end }}
 {{- $defaults := dict "minInSyncReplicas" (ternary 2 1 (ge (int $.Values.brokers.replicas) 3)) }}
+{{- /* Either key would turn the default acknowledgement off. */}}
+{{- range list $.Values.properties $.Values.brokers.properties }}
+{{- range $key, $value := . }}
+{{- if and (has $key (list "inSyncReplicas" "haContinueWhenCutOff")) (not (kindIs "invalid" $value)) }}
+{{- $_ := set $defaults "allAckInSyncStateSet" true }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- $conf := include "batonmq.conf" (list $ $.Values.brokers $defaults $fixed) }}
 {{- $part := dict "root" $ "id" $id "component" "broker" "values" $.Values.brokers "conf" $conf }}
 ---

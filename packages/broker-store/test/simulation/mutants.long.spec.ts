@@ -33,11 +33,11 @@ const bugs: readonly Bug[] = [
     caughtBy: /acknowledged messages survive|consumed messages survive/,
   },
   {
-    name: 'what is written during a sync counts as synced by it',
+    name: 'what is appended during a sync counts as synced by it',
     runConfig: script(['put', 'tick', 'put', 'acknowledge', 'power loss']),
     file: 'log/log-flusher.ts',
     find: 'this.flushed = Math.max(this.flushed, Math.min(target, this.log.writtenEnd));',
-    replace: 'this.flushed = this.log.writtenEnd;',
+    replace: 'this.flushed = this.log.end;',
     caughtBy: /acknowledged messages survive|consumed messages survive/,
   },
   {
@@ -65,7 +65,7 @@ const bugs: readonly Bug[] = [
     runConfig: script(['fail syncs', 'put', 'put', 'put', 'acknowledge', 'repair', 'power loss'], LARGE_FILES),
     file: 'log/log-flusher.ts',
     find: "this.log.fail('syncing the commit log failed', cause);",
-    replace: 'void cause; this.flushed = target;',
+    replace: 'void cause; this.flushed = this.log.writtenEnd;',
     caughtBy: /acknowledged messages survive|consumed messages survive/,
   },
   {

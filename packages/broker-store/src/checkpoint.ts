@@ -1,4 +1,5 @@
 import type { Host, OpenFile } from '@batonmq/host';
+import { SharedTask } from '@batonmq/host/internals';
 import { readInt64, writeInt64 } from '@batonmq/message';
 
 const FILE_BYTES = 4096;
@@ -50,6 +51,7 @@ export class Checkpoint {
   private readonly confirmBytes = Buffer.alloc(8);
   private syncing: Promise<void> | undefined;
   private isConfirmOffsetDue = false;
+  private readonly saving = new SharedTask(() => this.saveOnce());
 
   constructor(
     private readonly host: Pick<Host, 'files' | 'checksums'>,
@@ -99,7 +101,11 @@ export class Checkpoint {
   }
 
   /** Waits for the previous save, then writes and syncs the file if any value changed. @throws HostError */
-  async save(): Promise<void> {
+  save(): Promise<void> {
+    return this.saving.run();
+  }
+
+  private async saveOnce(): Promise<void> {
     do await this.whenIdle();
     while (this.syncing !== undefined);
 

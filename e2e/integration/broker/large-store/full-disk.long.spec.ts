@@ -214,7 +214,8 @@ describe('the files that a slave copies', () => {
 
     slave.start();
     let mostBytes = 0;
-    await cold.cluster.until('the slave rejoins', 30_000, () => {
+    // The copy pauses for each cleaning pass, and six of them take 5 s each.
+    await cold.cluster.until('the slave rejoins', 40_000, () => {
       mostBytes = Math.max(mostBytes, disk.usedBytes());
       return cold.cluster.groupState()?.syncStateSet.length === 2;
     });

@@ -257,7 +257,7 @@ export class Cleaner {
       ]) {
         const ratio = (): number => effectiveRatio(files.diskUsage(directory), options.diskSpaceSufficientBytes);
         const isDue = (madeMs: number): boolean =>
-          madeMs <= expiryMs || decideByUse(ratio(), options, false).immediately;
+          madeMs <= expiryMs || this.log.isOutOfSpace || decideByUse(ratio(), options, false).immediately;
         const next = (): string | undefined => (this.isStopped ? undefined : nextDiscarded(files, directory, isDue));
         for (let path = next(); path !== undefined; path = next()) {
           files.removeTree(path);

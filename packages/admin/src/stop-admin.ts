@@ -67,8 +67,9 @@ export class StopAdmin {
       broker = await unlessUnsupported(this.brokers.config(address));
     } catch (error) {
       // A name server of RocketMQ 4 does not respond to a request that it does not know.
-      if (codeOf(error) === 'REQUEST_TIMEOUT' && (await this.groupsIfRunning(address)))
-        {return this.ofNameServer(address);}
+      if (codeOf(error) === 'REQUEST_TIMEOUT' && (await this.groupsIfRunning(address))) {
+        return this.ofNameServer(address);
+      }
       throw error;
     }
     if (broker !== undefined) return this.ofBroker(address, broker, options);
@@ -186,10 +187,11 @@ export class StopAdmin {
     return this.groupsAt(nameServer).catch(falseUnlessDenied);
   }
 
-  /** The names of the replica groups that a name server lists. */
+  /** The replica groups whose masters a name server lists. Only a master registers topics. */
   private async groupsAt(nameServer: string): Promise<ReadonlySet<string>> {
     const type = Requests.GetBrokerClusterInfo;
     const response = await this.rpc.invoke(nameServer, 'the brokers', { ...type.request({}), timeoutMs: 1000 });
-    return new Set(Object.keys(type.response.body.of(response).brokerAddrTable));
+    const groups = Object.entries(type.response.body.of(response).brokerAddrTable);
+    return new Set(groups.filter(([, { brokerAddrs }]) => brokerAddrs[0] !== undefined).map(([name]) => name));
   }
 }

@@ -1,4 +1,5 @@
 import { errorFields, type Host, type Scope } from '@batonmq/host';
+import type { RemotingClient } from '@batonmq/remoting';
 import type { ControllerRemoting } from './controller/controller-client';
 import { ControllerSession } from './controller/controller-session';
 import { LogReporter } from './controller/log-reporter';
@@ -34,7 +35,7 @@ export type HaHost = Pick<
   'clock' | 'timers' | 'random' | 'files' | 'network' | 'checksums' | 'log' | 'halt' | 'watchdog'
 >;
 /** The parts of a `RemotingClient` that replication uses. */
-export type HaRemoting = ControllerRemoting;
+export type HaRemoting = ControllerRemoting & Pick<RemotingClient, 'invokeOnNewConnection'>;
 
 /** Creates the components of controller mode and connects their ports. `ReplicationService` starts and stops them. */
 export class ReplicationParts {
@@ -97,7 +98,8 @@ export class ReplicationParts {
     this.roles = this.createRoleChanger();
 
     this.disk = new DiskWatch(host.clock, log);
-    this.callBacks = new CallBacks(remoting, this.replicas, options.brokerAddr);
+    const isMaster = (address: string): boolean => this.client.follows(address);
+    this.callBacks = new CallBacks(remoting, this.replicas, isMaster, options.brokerAddr);
     this.port = new PortCheck(host, this);
     this.handover = new Handover(host, log, this.session);
     this.plannedStop = new PlannedStop(host, this);

@@ -139,6 +139,18 @@ export class RemotingClient {
     return this.invokeOn(address, open, request, timeoutMs);
   }
 
+  /** Like `invoke`, on a new connection that is then closed. A firewall may let only the open ones pass. */
+  async invokeOnNewConnection(address: string, request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand> {
+    if (this.stopped) throw new RemotingError('CONNECTION_CLOSED', 'this client is stopped');
+    const client = new RemotingClient(this.host, { ...this.options, sign: this.sign });
+    client.keepWhenSilent(() => true);
+    try {
+      return await client.invoke(address, request, timeoutMs);
+    } finally {
+      void client.stop();
+    }
+  }
+
   /** Resolves the host names of servers that may be needed after a failure; see `Network.resolveAhead`. @internal */
   resolveAhead(addresses: Iterable<string>): void {
     for (const address of addresses) resolveAhead(this.host.network, address);

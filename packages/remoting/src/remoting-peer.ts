@@ -16,6 +16,7 @@ import type { FrameReceiver } from './input-budget';
 import { ANONYMOUS } from './large-body-parser';
 import { nextPeerId, responseToFailure, type Peer, type PeerOptions } from './peer';
 import { PendingCalls } from './pending-calls';
+import { isPoll } from './port-input';
 import { ResponseCode } from './response-code';
 import type { RequestRouter } from './router';
 import { UnreadOutput } from './unread-output';
@@ -38,7 +39,10 @@ export class RemotingPeer implements Peer, FrameReceiver {
   lastActiveMs: number;
   /** Monotonic time of the last byte in, or of the connection's start. */
   lastReceivedMs: number;
-  hasReceived = false;
+  /** Monotonic time of the last frame in. */
+  lastFrameMs = -Infinity;
+  /** The same without polls, except for the first frame, which shows that a connection could be opened. */
+  lastUseMs = -Infinity;
   /** Called whenever a request of this side has timed out. */
   onTimeout: (() => void) | undefined;
   user: string | undefined;
@@ -75,7 +79,6 @@ export class RemotingPeer implements Peer, FrameReceiver {
       data: (bytes) => {
         this.lastActiveMs = this.host.clock.monotonicMs();
         this.lastReceivedMs = this.lastActiveMs;
-        this.hasReceived = true;
         this.reader.push(bytes, this.onCommand);
       },
       drain: () => {
@@ -189,6 +192,8 @@ export class RemotingPeer implements Peer, FrameReceiver {
   }
 
   private readonly onCommand = (command: RemotingCommand): void => {
+    this.lastFrameMs = this.lastReceivedMs;
+    if (!this.hasReceivedFrame || !isPoll(command.code)) this.lastUseMs = this.lastReceivedMs;
     this.hasReceivedFrame = true;
     if (isResponse(command)) return this.calls.resolve(command, this.lastActiveMs);
     command.arrivedMs ||= this.lastActiveMs;

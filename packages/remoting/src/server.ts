@@ -1,6 +1,5 @@
 import {
   errorFields,
-  parseAddress,
   type Cancel,
   type Connection,
   type Host,
@@ -13,6 +12,7 @@ import type { RemotingCommand } from './command';
 import { RemotingError } from './errors';
 import { LargeBodyParser } from './large-body-parser';
 import type { Peer, PeerOptions } from './peer';
+import { PortInput, type InputFilter } from './port-input';
 import { RemotingPeer } from './remoting-peer';
 import { ResponseCode } from './response-code';
 import { HELD, RequestRouter, type RequestHandler } from './router';
@@ -60,9 +60,6 @@ const DRAIN_TIMEOUT_MS = 1000;
 
 const stopped = (): Error => new RemotingError('CONNECTION_CLOSED', 'this server is stopped');
 
-const isFromThisMachine = ({ local, remote }: RemotingPeer): boolean =>
-  parseAddress(local)?.host === parseAddress(remote)?.host;
-
 /** Has none of the server's handlers. */
 function refusingRouter(remark: string): RequestRouter {
   const router = new RequestRouter();
@@ -86,8 +83,7 @@ export class RemotingServer implements Lifecycle {
   /** Connections whose protocol is not yet known, with their accept time. */
   private readonly undetected = new Map<Connection, number>();
   private readonly closedListeners: ((peer: Peer) => void)[] = [];
-  /** When the connections that have closed last received anything. */
-  private readonly lastInputOfClosed = { anyMs: -Infinity, remoteMs: -Infinity };
+  private readonly input = new PortInput();
   private readonly idleMs: number;
   private listener: Listener | undefined;
   private listenerClosed: Promise<void> | undefined;
@@ -140,16 +136,9 @@ export class RemotingServer implements Lifecycle {
     return this.peers.get(id);
   }
 
-  /**
-   * Whether another machine has sent anything to this port since a monotonic time. A connection that sends nothing,
-   * such as a health check, does not count.
-   * @internal
-   */
-  hasInputSince(sinceMs: number, includesThisMachine: boolean): boolean {
-    const { anyMs, remoteMs } = this.lastInputOfClosed;
-    if ((includesThisMachine ? anyMs : remoteMs) >= sinceMs) return true;
-    const isRecent = (peer: RemotingPeer): boolean => peer.hasReceived && peer.lastReceivedMs >= sinceMs;
-    return this.peers.values().some((peer) => isRecent(peer) && (includesThisMachine || !isFromThisMachine(peer)));
+  /** Whether anything has been sent to this port since a monotonic time. @internal */
+  hasInputSince(sinceMs: number, filter: InputFilter): boolean {
+    return this.input.hasAnySince(sinceMs, this.peers.values(), filter);
   }
 
   /**
@@ -236,16 +225,10 @@ export class RemotingServer implements Lifecycle {
 
   private readonly onClosed = (peer: RemotingPeer, reason: Error | undefined): void => {
     this.peers.delete(peer.id);
-    if (peer.hasReceived) this.keepLastInput(peer);
+    this.input.noteClosed(peer);
     if (reason !== undefined) this.host.log.info({ peer: peer.remote, error: reason.message }, 'connection closed');
     for (const listener of this.closedListeners) this.notify(listener, peer);
   };
-
-  private keepLastInput(peer: RemotingPeer): void {
-    const last = this.lastInputOfClosed;
-    last.anyMs = Math.max(last.anyMs, peer.lastReceivedMs);
-    if (!isFromThisMachine(peer)) last.remoteMs = Math.max(last.remoteMs, peer.lastReceivedMs);
-  }
 
   private notify(listener: (peer: Peer) => void, peer: Peer): void {
     try {

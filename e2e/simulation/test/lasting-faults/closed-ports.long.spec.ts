@@ -1,6 +1,6 @@
 // A firewall drops what others send to a broker's ports, while the broker's own connections still get out.
 import { Admin } from '@batonmq/admin';
-import type { SimulatedClusterOptions } from '@batonmq/testing';
+import { SimulatedCluster, type SimulatedClusterOptions } from '@batonmq/testing';
 import { NO_DURABILITY_KEY } from '../../src/scenario/deployment-plan';
 import { CLOSED_PORT_MS, OVERDUE_SLAVE_LEAVES_MS } from '../../src/scenario/time-limits';
 import { CLIENT_PORTS, FOREVER_MS, HA_PORT, ThreeMachines } from './three-machines';
@@ -61,6 +61,44 @@ describe.each([2, 3])('with %i default replicas', (brokers) => {
 
     await expectReplaced(site);
     await expectWholeBacklog(site);
+  });
+
+  it('so is one whose ports close while the controllers are away', async () => {
+    const site = await start({ brokers });
+    for (const { machine } of site.cluster.controllers) machine.freeze(30_000);
+    await site.pass(1000);
+
+    close(site, 'broker-1');
+    await site.pass(29_000);
+
+    await site.untilServed(2 * PROMISED_MS);
+    expect(masterOf(site)).not.toBe('broker-1');
+    await expectWholeBacklog(site);
+  });
+
+  it('a firewall against new connections replaces a master only when its clients have lost theirs', async () => {
+    const site = await start({ brokers });
+    const { cluster } = site;
+    for (const port of ALL_PORTS) cluster.world.closePort('broker-1', port);
+    expect(await site.longestPauseIn(20_000)).toBeLessThan(1000);
+    expect(site.epoch).toBe(1);
+
+    site.broker(1).machine.resetConnections(['direct', 'proxy', 'pipeline']);
+
+    await site.untilServed(PROMISED_MS);
+    expect(site.epoch).toBe(2);
+    await expectWholeBacklog(site);
+  });
+
+  it('an idle group keeps its master if no replica takes new connections', async () => {
+    const cluster = new SimulatedCluster({ seed: 1, brokers, pace: 'default', brokerProperties: NO_DURABILITY_KEY });
+    await cluster.start();
+    await cluster.world.run(5000);
+    for (const { name } of cluster.brokers) for (const port of ALL_PORTS) cluster.world.closePort(name, port);
+
+    await cluster.world.run(60_000);
+
+    expect(cluster.groupState()).toMatchObject({ masterEpoch: 1, syncStateSet: { length: brokers } });
   });
 
   it('the role moves back if the ports of the next master close too', async () => {

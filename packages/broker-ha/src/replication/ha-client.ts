@@ -101,6 +101,11 @@ export class HaClient {
     return this.caughtUpAtMs;
   }
 
+  /** @param address a broker's `brokerAddr` */
+  follows(address: string): boolean {
+    return this.master?.address === address;
+  }
+
   /** For how long this slave has been without the master that it had reached; undefined while it hears from it. */
   get masterLostForMs(): number | undefined {
     const sinceMs = this.lostAtMs ?? (this.link?.transferring === true ? this.silentSinceMs(this.link) : undefined);

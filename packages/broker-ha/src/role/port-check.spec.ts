@@ -12,8 +12,8 @@ const WITH_WORKING_MEMBER = { ids: [1, 2], acknowledgingIds: () => [1, 2] };
 function setUp(result: CallBackResult, brokerAddr = '10.0.0.1:10911') {
   const time = new VirtualTime();
   const input = { localMs: -Infinity, remoteMs: -Infinity };
-  const hasInputSince = (sinceMs: number, includesLocal: boolean): boolean =>
-    Math.max(input.remoteMs, includesLocal ? input.localMs : -Infinity) >= sinceMs;
+  const hasInputSince = (sinceMs: number, { includesThisMachine }: { includesThisMachine: boolean }): boolean =>
+    Math.max(input.remoteMs, includesThisMachine ? input.localMs : -Infinity) >= sinceMs;
   const ask = jest.fn((_address: string) => sleep(time.host.timers, 100).then(() => result));
   const heartbeat = jest.fn();
   const fitAddresses = jest.fn(async () => [OUTSIDER]);
@@ -43,8 +43,14 @@ describe('before the last slave leaves', () => {
 
   it('one failure is not enough', async () => {
     const { time, check, ask } = setUp('reached');
-    ask.mockResolvedValueOnce('failed');
+    ask.mockResolvedValueOnce('failed').mockResolvedValueOnce('failed');
     expect(await time.settle(check.isClosedNow(WITH_SILENT_MEMBER))).toBe(false);
+  });
+
+  it('one lost answer does not hide a closed port', async () => {
+    const { time, check, ask } = setUp('failed');
+    ask.mockResolvedValueOnce('no-answer');
+    expect(await time.settle(check.isClosedNow(WITH_SILENT_MEMBER))).toBe(true);
   });
 
   it.each([
@@ -68,7 +74,7 @@ describe('before the last slave leaves', () => {
 
     await time.settle(check.isClosedNow(WITH_SILENT_MEMBER));
 
-    expect(ask).toHaveBeenCalledTimes(checks);
+    expect(ask).toHaveBeenCalledTimes(2 * checks);
   });
 });
 

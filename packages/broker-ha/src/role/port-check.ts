@@ -28,6 +28,8 @@ type Members = Pick<SyncStateSet, 'ids' | 'acknowledgingIds'>;
 
 /** Slaves copy the consumer offsets once a second, so the port of a healthy master is never quiet for so long. */
 const QUIET_MS = 2000;
+/** The same without polls. It is longer, because an idle master then opens connections for each check. */
+const UNUSED_MS = 7000;
 /** With this, a check ends before a send has waited 2 s for a frozen slave, and the set may shrink. */
 const SILENT_MEMBER_MS = 600;
 /** Between the end of one periodic check and the start of the next. */
@@ -42,6 +44,9 @@ const CONTROLLERS_CALL_MS = 500;
 const NOTIFIED_MS = 500;
 /** A broker that is elected again within this time is the only choice, and clients may still reach it. */
 const DECLINE_INTERVAL_MS = 60_000;
+
+/** For a check that cannot be repeated. One lost packet would otherwise make a witness look frozen. */
+const twice = (witnesses: readonly string[]): string[] => [...witnesses, ...witnesses];
 
 const NO_CHECK = { finding: 'called-back', sinceMs: -Infinity, endedMs: -Infinity } as const;
 
@@ -74,14 +79,16 @@ export class PortCheck {
     if (set === undefined || nowMs - this.last.endedMs < PAUSE_MS) return;
 
     const areSlavesSilent = set.ids.length > 1 && set.acknowledgingIds(nowMs, SILENT_MEMBER_MS).length === 1;
-    if (areSlavesSilent || !this.hasInputSince(nowMs - QUIET_MS)) void this.check(this.witnessesOf(set));
+    const isQuiet = !this.hasInputSince(nowMs - QUIET_MS, true) || !this.hasInputSince(nowMs - UNUSED_MS);
+    if (areSlavesSilent) void this.check(twice(this.witnessesOf(set)));
+    else if (isQuiet) void this.check(this.witnessesOf(set));
   }
 
   /** For a master that is about to acknowledge without a slave. Never rejects. */
   async isClosedNow(set: Members): Promise<boolean> {
     // A call back may precede the fault that has just closed the slaves' connections. It is also quick to repeat.
     const isValid = this.last.finding !== 'called-back' && this.now() - this.last.endedMs < VALID_MS;
-    if (!isValid) await this.check(this.witnessesOf(set));
+    if (!isValid) await this.check(twice(this.witnessesOf(set)));
     return this.isClosed;
   }
 
@@ -93,7 +100,7 @@ export class PortCheck {
     // The former master is usually gone, and asking it would delay the failover.
     const { replicas, session } = this.deps;
     const witnesses = await replicas.fitAddresses(session.brokerId);
-    const isClosed = (await this.examine(witnesses, nowMs)) === 'closed';
+    const isClosed = (await this.examine(twice(witnesses), nowMs)) === 'closed';
     if (isClosed) this.declinedMs = this.now();
     return isClosed;
   }
@@ -136,12 +143,12 @@ export class PortCheck {
   }
 
   /** A firewall does not stop the programs on this machine, so they count only if the whole group runs on it. */
-  private hasInputSince(sinceMs: number): boolean {
+  private hasInputSince(sinceMs: number, includesPolls = false): boolean {
     const { options, listener, replicas, session } = this.deps;
     const ownHost = parseAddress(options.brokerAddr)?.host ?? '';
     const otherHosts = replicas.others(session.brokerId).map(([, address]) => parseAddress(address)?.host);
     const isOneMachine = isLoopback(ownHost) || (otherHosts.length > 0 && otherHosts.every((one) => one === ownHost));
-    return listener?.port?.hasInputSince(sinceMs, isOneMachine) === true;
+    return listener?.port?.hasInputSince(sinceMs, { includesThisMachine: isOneMachine, includesPolls }) === true;
   }
 
   private now(): number {

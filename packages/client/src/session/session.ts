@@ -140,8 +140,9 @@ export class Session {
     const timeoutMs = Math.max(leastTimeoutMs, this.timeoutsMs.get(address) ?? 0);
     const sentMs = clock.monotonicMs();
     const response = await this.invoke(address, type.request(header, body), timeoutMs).catch((error: unknown) => {
-      if (codeOf(error) === 'REQUEST_TIMEOUT')
-        {this.timeoutsMs.set(address, Math.min(2 * timeoutMs, LONGEST_CALL_TIMEOUT_MS));}
+      if (codeOf(error) === 'REQUEST_TIMEOUT') {
+        this.timeoutsMs.set(address, Math.min(2 * timeoutMs, LONGEST_CALL_TIMEOUT_MS));
+      }
       throw error;
     });
     if (clock.monotonicMs() - sentMs < CALL_TIMEOUT_MS / 2) this.timeoutsMs.delete(address);

@@ -279,8 +279,9 @@ export class BrokerLiveness {
 
   private check(): void {
     const lateMs = Math.round(this.clock.tick(this.host.clock.monotonicMs()));
-    if (lateMs > 0)
-      {this.host.log.warn({ lateMs }, 'event loop stalled; reading pending heartbeats before expiring brokers');}
+    if (lateMs > 0) {
+      this.host.log.warn({ lateMs }, 'event loop stalled; reading pending heartbeats before expiring brokers');
+    }
 
     const untilMs = this.effectiveNowMs();
     const closed = this.judgeCloses(untilMs);

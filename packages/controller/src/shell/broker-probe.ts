@@ -48,7 +48,9 @@ export class BrokerProbe {
   /** Concurrent probes of an address share one request. */
   private readonly inFlight = new Map<string, Promise<ProbeResult | undefined>>();
 
-  constructor(private readonly client: Pick<RemotingClient, 'invoke'>) {}
+  private readonly called = new Set<string>();
+
+  constructor(private readonly client: Pick<RemotingClient, 'invoke' | 'invokeOnNewConnection'>) {}
 
   async statusOf(address: string, brokerName: string, brokerId: number): Promise<ProbeStatus> {
     const result = await this.inspect(address, brokerId);
@@ -60,6 +62,16 @@ export class BrokerProbe {
   async inspect(address: string, brokerId: number): Promise<ProbeResult | undefined> {
     const result = await this.probeShared(address);
     return result !== undefined && isAnother(result, brokerId) ? undefined : result;
+  }
+
+  /** Connects to a broker, which only looks whether that works (docs/internals/replication.md, "Closed ports"). */
+  async call(address: string): Promise<void> {
+    if (this.called.has(address)) return;
+    this.called.add(address);
+    await this.client
+      .invokeOnNewConnection(address, Requests.GetBrokerEpochCache.request({}), TIMEOUT_MS)
+      .catch(() => {});
+    this.called.delete(address);
   }
 
   private probeShared(address: string): Promise<ProbeResult | undefined> {

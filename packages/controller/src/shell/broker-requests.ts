@@ -58,10 +58,9 @@ export class BrokerRequests {
     return { code: ResponseCode.SUCCESS, remark: 'Heart beat success' };
   }
 
-  /** The broker only looks whether a request arrives (docs/internals/replication.md, "Closed ports"). */
   private call(brokerName: string, brokerId: number): void {
     const address = this.deps.machine.groups.get(brokerName)?.replicas.get(brokerId)?.address;
-    if (address !== undefined) void this.deps.probe.inspect(address, brokerId);
+    if (address !== undefined) void this.deps.probe.call(address);
   }
 
   private getReplicaInfo(header: RequestHeader<typeof Requests.ControllerGetReplicaInfo>): Promise<Outcome> {

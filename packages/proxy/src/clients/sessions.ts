@@ -211,8 +211,9 @@ export class Sessions {
     session.seenMs = this.host.clock.monotonicMs();
     session.latestRemote = call.remote;
     session.hasOutlivedChannel = session.channel?.isClosed === true;
-    if (session.channel !== undefined && !session.hasOutlivedChannel)
-      {session.isRelayed = call.remote !== session.remote;}
+    if (session.channel !== undefined && !session.hasOutlivedChannel) {
+      session.isRelayed = call.remote !== session.remote;
+    }
     return true;
   }
 

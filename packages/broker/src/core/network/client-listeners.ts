@@ -30,8 +30,8 @@ export class ClientListeners implements Lifecycle {
   }
 
   /** See `RemotingServer.hasInputSince`. */
-  hasInputSince(sinceMs: number, includesThisMachine: boolean): boolean {
-    return this.servers.some((server) => server.hasInputSince(sinceMs, includesThisMachine));
+  hasInputSince(...args: Parameters<RemotingServer['hasInputSince']>): boolean {
+    return this.servers.some((server) => server.hasInputSince(...args));
   }
 
   /** @throws HostError ADDRESS_IN_USE */

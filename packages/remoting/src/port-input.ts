@@ -19,20 +19,21 @@ interface Source extends Input {
   readonly remote: string;
 }
 
-const POLLS: ReadonlySet<number> = new Set([
-  RequestCode.EXCHANGE_BROKER_HA_INFO,
-  RequestCode.GET_ALL_CONSUMER_OFFSET,
-  RequestCode.GET_ALL_DELAY_OFFSET,
-  RequestCode.GET_ALL_TOPIC_CONFIG,
-  RequestCode.GET_BROKER_EPOCH_CACHE,
-  RequestCode.GET_BROKER_HA_STATUS,
-  RequestCode.GET_BROKER_RUNTIME_INFO,
-  RequestCode.GET_TIMER_CHECK_POINT,
-  RequestCode.RELEASE_LOG,
+/** Any other request may be a poll of a replica, a controller, a name server or a monitor. */
+const USES: ReadonlySet<number> = new Set([
+  RequestCode.SEND_MESSAGE,
+  RequestCode.SEND_MESSAGE_V2,
+  RequestCode.SEND_BATCH_MESSAGE,
+  RequestCode.PULL_MESSAGE,
+  RequestCode.LITE_PULL_MESSAGE,
+  RequestCode.POP_MESSAGE,
+  RequestCode.POP_LITE_MESSAGE,
+  RequestCode.NOTIFICATION,
+  RequestCode.NOTIFY_BROKER_ROLE_CHANGED,
 ]);
 
-/** Whether a request only asks for the state of a broker. */
-export const isPoll = (code: number): boolean => POLLS.has(code);
+/** Whether a request shows that clients are served, or that a new role has reached the broker. */
+export const isUse = (code: number): boolean => USES.has(code);
 
 const NO_INPUT: Input = { lastFrameMs: -Infinity, lastUseMs: -Infinity };
 

@@ -16,7 +16,7 @@ import type { FrameReceiver } from './input-budget';
 import { ANONYMOUS } from './large-body-parser';
 import { nextPeerId, responseToFailure, type Peer, type PeerOptions } from './peer';
 import { PendingCalls } from './pending-calls';
-import { isPoll } from './port-input';
+import { isUse } from './port-input';
 import { ResponseCode } from './response-code';
 import type { RequestRouter } from './router';
 import { UnreadOutput } from './unread-output';
@@ -193,7 +193,7 @@ export class RemotingPeer implements Peer, FrameReceiver {
 
   private readonly onCommand = (command: RemotingCommand): void => {
     this.lastFrameMs = this.lastReceivedMs;
-    if (!this.hasReceivedFrame || !isPoll(command.code)) this.lastUseMs = this.lastReceivedMs;
+    if (!this.hasReceivedFrame || isUse(command.code)) this.lastUseMs = this.lastReceivedMs;
     this.hasReceivedFrame = true;
     if (isResponse(command)) return this.calls.resolve(command, this.lastActiveMs);
     command.arrivedMs ||= this.lastActiveMs;

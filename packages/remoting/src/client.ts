@@ -215,7 +215,9 @@ export class RemotingClient {
 
   /** Sends a one-way request. Resolves once it is written to the connection; delivery is not confirmed. */
   async oneway(address: string, request: OutgoingRequest): Promise<void> {
-    const peer = await this.connect(address, request.code);
+    // Without waiting if the connection is open, so that a later `invoke` cannot overtake it.
+    const open = this.opened.get(address);
+    const peer = open === undefined || open.closed ? await this.connect(address, request.code) : open;
     peer.oneway(this.signed(request, address));
   }
 

@@ -25,6 +25,8 @@ async function expectReplaced(site: ThreeMachines): Promise<void> {
   const { epoch = 0 } = site;
   const former = masterOf(site);
   await site.until('another replica is master', CLOSED_PORT_MS, () => ![undefined, former].includes(masterOf(site)));
+  // A master that believed this would drop its slaves.
+  expect(site.cluster.world.trace.filter((line) => line.includes('keeping the master role'))).toEqual([]);
   await site.untilServed(PROMISED_MS - CLOSED_PORT_MS);
   expect(await site.longestPauseIn(15_000)).toBeLessThan(2000);
   expect(site.epoch).toBe(epoch + 1);

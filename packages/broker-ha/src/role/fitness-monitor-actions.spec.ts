@@ -242,6 +242,8 @@ describe('a master whose port is closed', () => {
     const { monitor, replicas, world } = closed();
     replicas.standby.mockResolvedValue({ candidateIds: [1, 2], hasSuccessor });
     await world.run(2 * ONE_CHECK_MS);
+    expect(await monitor.mayContinueAlone()).toBe(false);
+    await world.run(1500);
     expect(await monitor.mayContinueAlone()).toBe(!hasSuccessor);
   });
 });

@@ -68,8 +68,8 @@ export class FitnessMonitor {
   private nextQueryMs = 0;
   /** The running candidates, by the last query in the present shortage of members. */
   private candidateIds: readonly number[] = [];
-  /** A controller has said that no replica can do better, since `problem` began. */
-  private lacksSuccessor = false;
+  /** How often a controller has said that no replica can do better, since `problem` began. */
+  private refusals = 0;
   /** Set while a cleaning pass waits. It lets that pass continue. */
   private allowDeletion: (() => void) | undefined;
   private delaysDeletionsFromMs = 0;
@@ -103,7 +103,8 @@ export class FitnessMonitor {
    */
   async mayContinueAlone(): Promise<boolean> {
     const { mastership, port } = this.deps;
-    return mastership === undefined || !(await port.isClosedNow(mastership.set)) || this.lacksSuccessor;
+    // The first answer may rest on reports from before the problem.
+    return mastership === undefined || !(await port.isClosedNow(mastership.set)) || this.refusals > 1;
   }
 
   start(): void {
@@ -237,7 +238,7 @@ export class FitnessMonitor {
     this.problem = problem;
     if (problem?.kind === before?.kind) return;
     this.handOverAtMs = nowMs + this.firstWaitMs(nowMs);
-    this.lacksSuccessor = false;
+    this.refusals = 0;
     // The last response was about another problem.
     if (this.nextQueryMs !== Infinity) this.nextQueryMs = nowMs;
     this.deps.session.heartbeat();
@@ -294,7 +295,7 @@ export class FitnessMonitor {
 
   private keepRole(): void {
     const { reason } = this.problem as Problem;
-    this.lacksSuccessor = true;
+    this.refusals += 1;
     this.allowDeletion?.();
     if (!this.logLimiter.due('no successor')) return;
     this.host.log.warn({ reason }, 'keeping the master role, because no complete replica can do better');

@@ -168,9 +168,14 @@ export const liteExpiry: Workload = {
     const prefix = `%LMQ%$${topic.name}$`;
     context.produce(300, () => topic.append(topic.model.add(), { __LITE_TOPIC: `task${context.random.int(12)}` }));
     context.eventually(() => {
-      const lists = context.cluster.brokers.flatMap(({ service }) =>
-        service ? [[...service.store.lmqs.list(prefix)]] : [],
-      );
+      // A replica rebuilds a damaged `lmqindex` from its log, without the lite topics whose messages have all expired.
+      const mayLackEmpty = context.disruptions.since(0, 'damage');
+      const lists = context.cluster.brokers.flatMap(({ service }) => {
+        if (service === undefined) return [];
+        const { store } = service;
+        const all = [...store.lmqs.list(prefix)];
+        return [all.filter(({ name, maxOffset }) => !mayLackEmpty || store.minOffsetInQueue(name, 0) < maxOffset)];
+      });
       const texts = lists.map((list) =>
         list
           .map(({ name, maxOffset }) => `${name.slice(prefix.length)}@${maxOffset}`)

@@ -39,7 +39,7 @@ const find = (all: readonly Manifest[], kind: string, id: string): Manifest =>
 const podsIn = (all: readonly Manifest[]): PodSpec[] =>
   all.flatMap(({ kind, spec }) => (kind === 'Pod' ? (spec as PodSpec) : (spec?.template?.spec ?? [])));
 const valuesIn = (file: string): object => parse(readFileSync(join(CHART, file), 'utf8')) as object;
-const keysOf = (all: readonly Manifest[], id: string): object =>
+const keysOf = (all: readonly Manifest[], id: string): Record<string, string> =>
   Object.fromEntries(parseProperties(find(all, 'Secret', id).stringData!['server.conf']!));
 
 it('gives HAProxy the same settings on machines, in Compose and in the chart', () => {

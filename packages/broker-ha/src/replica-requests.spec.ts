@@ -6,7 +6,7 @@ import { fetchChecksum, fetchHaInfo } from './replication/master-queries';
 
 async function remotingTo(assignment: typeof AS_MASTER) {
   const { service, remoting, peers } = await runningService(assignment, { sharedSettings: 'settings' });
-  peers.haInfo.mockImplementation(async (fields) => command(service.exchangeHaInfo(command(fields)).header));
+  peers.haInfo.mockImplementation(async (fields) => command((await service.exchangeHaInfo(command(fields))).header));
   return remoting;
 }
 
@@ -36,7 +36,7 @@ it.each([
 ])('a slave %s', async (_name, provenBrokerId, linkProven) => {
   const { service } = await runningService();
 
-  const { header } = service.exchangeHaInfo(command({ linkProof: 42, masterBrokerId: 1, provenBrokerId }));
+  const { header } = await service.exchangeHaInfo(command({ linkProof: 42, masterBrokerId: 1, provenBrokerId }));
 
   expect(header).toMatchObject({ linkProven });
 });

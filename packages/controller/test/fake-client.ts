@@ -37,6 +37,10 @@ export class FakeClient {
     return asReceived(await respond(asReceived(request)));
   }
 
+  invokeOnNewConnection(address: string, request: OutgoingRequest): Promise<RemotingCommand> {
+    return this.invoke(address, request);
+  }
+
   /** For units that ask for a whole client, but only call `invoke`. */
   asRemotingClient(): RemotingClient {
     return this as unknown as RemotingClient;

@@ -63,6 +63,7 @@ export function stubRemoting(assignment = masterIs(1, 3)) {
   const subscription = () => jest.fn((_listener: (address: string) => void) => () => {});
   const remoting = {
     invoke,
+    invokeOnNewConnection: invoke,
     oneway: async (address: string, request: OutgoingRequest) => void invoke(address, request),
     closeAddress: jest.fn((_address: string, _last?: OutgoingRequest) => {}),
     onConnected: subscription(),

@@ -1,5 +1,6 @@
 import type { Controller } from '@batonmq/controller';
 import { SimulatedCluster } from '@batonmq/testing';
+import { TORN_RECORD, allowErrorLogs } from '../support/error-logs';
 import { Traffic } from '../support/traffic';
 
 const CONTROLLERS = ['controller-1', 'controller-2', 'controller-3'];
@@ -23,6 +24,8 @@ function acceptAnyMaster(controller: Controller): void {
 }
 
 describe('empty controllers adopt an existing group', () => {
+  beforeEach(() => allowErrorLogs(TORN_RECORD));
+
   it.each([1])(
     'with kills before and after, and a network that loses packets; seed %i',
     async (seed) => {

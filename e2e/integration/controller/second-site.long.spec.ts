@@ -1,7 +1,7 @@
 import { Admin } from '@batonmq/admin';
 import { RequestCode, type OutgoingRequest } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
-import { allowErrorLogs } from '../support/error-logs';
+import { TORN_RECORD, allowErrorLogs } from '../support/error-logs';
 import { send } from '../support/relayed-cluster';
 import { RawClient, bodiesOf, settle } from '../support/raw-client';
 
@@ -106,7 +106,7 @@ it('a learner that reads old packets reports the time of its last message, also 
   };
   await expectLossIsCovered();
   // The transfer ended within a record.
-  allowErrorLogs(/truncating the log after its last valid record/);
+  allowErrorLogs(TORN_RECORD);
   cluster.restart(learner.name);
   await cluster.world.run(5000);
   await expectLossIsCovered();

@@ -13,6 +13,9 @@ export const CLOCK_WENT_BACK = /the clock went back|clock stepped back/;
 /** Logged when a former master truncates an unacknowledged tail that spans a segment boundary. */
 export const SEGMENT_TRUNCATED = /moved a segment past the log end to the backup directory/;
 
+/** Logged at a start if the log ends inside a record. That of a killed slave can: it appends bytes as they arrive. */
+export const TORN_RECORD = /truncating the log after its last valid record/;
+
 /** Allows matching error lines until the current test ends. Call it in the test or in `beforeEach`. */
 export function allowErrorLogs(...patterns: RegExp[]): void {
   allowed.push(...patterns);

@@ -1,6 +1,6 @@
 import { parseOffsetMessageId } from '@batonmq/message';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
-import { allowErrorLogs } from '../../support/error-logs';
+import { TORN_RECORD, allowErrorLogs } from '../../support/error-logs';
 import { Group } from '../../support/replica-group';
 import { settle } from '../../support/raw-client';
 
@@ -11,7 +11,7 @@ const LMQ = { ...KEEP, enableLmq: 'true', enableMultiDispatch: 'true' };
 const deleteTopic = async (group: Group, topic: string): Promise<void> =>
   expect(await group.invoke(RequestCode.DELETE_TOPIC_IN_BROKER, { topic })).toMatchObject({ code: 0 });
 
-beforeEach(() => allowErrorLogs(/truncating the log after its last valid record/));
+beforeEach(() => allowErrorLogs(TORN_RECORD));
 
 describe.each([
   ['', BATCH],

@@ -84,6 +84,24 @@ describe('a quota, which the usage of the disk does not show', () => {
     await node.send('j');
     expect(node.letters()).toBe('ghij');
   });
+
+  it('deletes a consumed file although the queues cannot be written either', async () => {
+    const fileBytes = 16 << 20;
+    const node = await ObservedStore.with('', {
+      cleanFileForciblyEnable: undefined,
+      mappedFileSizeCommitLog: fileBytes,
+    });
+    node.store.setOwedLog({ releaseBelow: async (wanted) => wanted, describeHolder: () => '' });
+    await node.send('abcdefg', { body: Buffer.alloc(3 << 20) });
+    await node.pass(PERIOD_MS);
+    await node.send('h');
+
+    node.disk.failWrites('DISK_FULL');
+    node.put('i');
+    await node.pass(3 * PERIOD_MS);
+
+    expect(node.store.log.minOffset()).toBe(fileBytes);
+  });
 });
 
 it('a stop leaves room for the next start, and the key index is rebuilt', async () => {

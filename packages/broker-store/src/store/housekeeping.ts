@@ -15,8 +15,9 @@ const TRUNCATION_POLL_MS = 10;
 const FIRST_CLEAN_MS = 60_000;
 /** Time budget per event-loop tick for writing queues, which blocks message handling. */
 const FLUSH_SLICE_MS = 1;
-/** Queues are also synced after this many dispatched log bytes, which bounds recovery time. */
-const SYNC_QUEUES_AFTER_BYTES = 256 << 20;
+/** Limits of `queueSyncBytes`. The upper one bounds recovery time, and the lower one the cost of tiny log files. */
+const MIN_QUEUE_SYNC_BYTES = 16 << 20;
+const MAX_QUEUE_SYNC_BYTES = 256 << 20;
 
 interface HousekeepingPorts {
   /** Sets the written mark for the next process; -1 invalidates it. */
@@ -127,7 +128,7 @@ export class Housekeeping {
     const now = host.clock.monotonicMs();
     const due =
       now - this.lastQueueSyncMs >= options.flushConsumeQueueThoroughInterval ||
-      round.position - this.lastQueueSyncAt >= SYNC_QUEUES_AFTER_BYTES;
+      round.position - this.lastQueueSyncAt >= this.queueSyncBytes;
     if (state.phase !== 'started') return;
 
     if (!due && this.deps.manifest.isDue) {
@@ -141,6 +142,14 @@ export class Housekeeping {
     this.syncing ??= this.syncQueues(round).finally(() => {
       this.syncing = undefined;
     });
+  }
+
+  /**
+   * Queues are also synced after this many dispatched log bytes. A log file can be deleted only once its units are
+   * synced, and when a quota is used up, it is too late to write them.
+   */
+  private get queueSyncBytes(): number {
+    return Math.min(Math.max(this.deps.commitLog.fileSize, MIN_QUEUE_SYNC_BYTES), MAX_QUEUE_SYNC_BYTES);
   }
 
   /** Call before each `flushSlice`, which may begin a round of the table. */

@@ -1,3 +1,4 @@
+import { nodeHost, silentLog } from '@batonmq/host';
 import { RequestCode, ResponseCode, type ExtFields } from '@batonmq/remoting';
 import { decodeMessages } from '@batonmq/message';
 import { ClientError, Producer, type ProducerOptions } from '../src';
@@ -51,6 +52,12 @@ describe('Producer', () => {
     ['FLUSH_DISK_TIMEOUT', ResponseCode.FLUSH_DISK_TIMEOUT],
     ['FLUSH_SLAVE_TIMEOUT', ResponseCode.FLUSH_SLAVE_TIMEOUT],
   ])('retries after %s with a refreshed route', async (_name, code) => {
+    // A send that takes a second also refreshes its route periodically, which must not be counted.
+    const host = nodeHost(silentLog);
+    jest.spyOn(host.timers, 'every').mockReturnValue(() => {});
+    await producer.stop();
+    producer = make({ host });
+
     cluster.rejections.push({ code, remark: 'not now' }, { code, remark: 'not now' });
     const receipt = await producer.send({ topic: 'Orders', body: Buffer.from('b') });
     expect(receipt.attempts).toBe(3);

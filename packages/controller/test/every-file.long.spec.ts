@@ -214,8 +214,9 @@ it.each(IN_GROUP.filter((_, n) => IS_DEEP || n % 27 === 0))(
     await commit(1);
     expect([...new Set(member.applied)]).toEqual(committed);
     expect(member.metric('damaged')).toBe(0);
-    const isKept = member.paths().some((one) => one.includes('.damaged/'));
-    expect(member.metric('replacements_total')).toBe(isKept ? 1 : 0);
+    // A heartbeat from before the readmission can reach the emptied store, which is then replaced again.
+    const copies = new Set(member.paths().flatMap((one) => /\.damaged\/\d+\//.exec(one) ?? []));
+    expect(member.metric('replacements_total')).toBe(copies.size);
   },
   TIMEOUT_MS,
 );

@@ -107,6 +107,14 @@ groups:
         expr: increase(batonmq_storage_unexpired_files_deleted_total[1h]) > 0
         labels: { severity: critical }
         annotations: { summary: '{{ $labels.instance }} has deleted unexpired messages, because its disk is full' }
+      - alert: BatonMQOwedMessagesDeleted
+        # A series begins with its first loss, which `increase` alone would miss.
+        expr: >-
+          increase(batonmq_storage_unread_deleted_total{is_owed="true"}[1h]) > 0
+          or (batonmq_storage_unread_deleted_total{is_owed="true"} unless batonmq_storage_unread_deleted_total offset 1h)
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has deleted expired messages for space that {{ $labels.holder }} {{ $labels.consumer_group }} {{ $labels.topic }} had not read'
       - alert: BatonMQLogDamaged
         expr: batonmq_storage_damaged_ranges > 0
         for: 1m

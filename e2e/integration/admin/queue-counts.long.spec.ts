@@ -1,6 +1,6 @@
 import { clientFixture } from '../support/client-fixture';
 
-it('counts the unread messages of a group that has so far read only at another replica group', async () => {
+it('keeps a removed queue for a group that has so far read only at another replica group', async () => {
   const { cluster, admin, producer, run, consume } = await clientFixture({}, 2);
   const billing = await consume({}, () => {});
   await cluster.world.run(1000);
@@ -16,8 +16,15 @@ it('counts the unread messages of a group that has so far read only at another r
   const after = { topicName: 'orders', readQueueNums: 1, writeQueueNums: 1 };
   const before = await run(admin.topics.config(other.address, 'orders'));
   const changes = (await run(admin.topics.masters('orders'))).map((master) => ({ master, before, after }));
-  await expect(run(admin.queueResize({ allowsUnread: false, howToAllow: '' }).check(changes))).rejects.toMatchObject({
-    code: 'HIDES_MESSAGES',
-    message: expect.stringContaining(`orders at ${other.address} would hide 1 unread message of the group billing (`),
-  });
+  await run(admin.queueResize({ allowsUnread: false, howToAllow: '' }).prepare(changes));
+  await run(admin.createTopic(other.address, 'orders', 1));
+  const readQueues = async () => (await run(admin.topics.config(other.address, 'orders'))).readQueueNums;
+  await cluster.world.run(20_000);
+  expect(await readQueues()).toBe(2);
+
+  const received: string[] = [];
+  await consume({}, ({ body }) => void received.push(String(body)));
+  await cluster.world.run(20_000);
+  expect(received).toEqual(['a book']);
+  expect(await readQueues()).toBe(1);
 });

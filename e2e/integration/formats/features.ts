@@ -15,6 +15,7 @@ interface Feature {
 }
 
 const HALF = { TRAN_MSG: 'true', PGROUP: 'shop' };
+const FIRST_PULL = { queueOffset: '0', maxMsgNums: '1', sysFlag: '4', commitOffset: '0', suspendTimeoutMillis: '0', subscription: '*', subVersion: '0' };
 const COMMITTED = { consumerGroup: 'billing', topic: 'Orders', queueId: '0' };
 
 async function fill({ group }: StoredBroker, topic: string, attributes: string, ...bodies: string[]): Promise<void> {
@@ -209,6 +210,29 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
       // Format 1 has neither the topic nor the mark.
       const mark = core.topics.get('Abandoned') && 1;
       expect(core.offsets.query('Abandoned', 'CID_RMQ_SYS_BATON_GIVEN_UP', 0)).toBe(mark);
+    },
+  },
+  'messages that are given up, a broadcasting member and a queue that is being removed': {
+    async write(broker) {
+      const { admin, address } = broker;
+      await fill(broker, 'Ignored', '', 'unread');
+      await broker.run(admin.brokers.giveUpMessages(address, { topic: 'Ignored' }));
+
+      await broker.run(admin.createTopic(address, 'Shrinking', 2));
+      await broker.run(admin.groups.save(address, { groupName: 'caches' }));
+      const consumer = { groupName: 'caches', messageModel: 'BROADCASTING', consumeType: 'CONSUME_PASSIVELY' };
+      await broker.must(RequestCode.HEART_BEAT, {}, { clientID: 'cache', consumerDataSet: [consumer] });
+      await broker.group.invoke(RequestCode.PULL_MESSAGE, { ...FIRST_PULL, consumerGroup: 'caches', topic: 'Shrinking', queueId: '1' });
+      await broker.group.send('Shrinking', 1, {}, { body: 'unread', queueId: 1 });
+      await broker.run(admin.createTopic(address, 'Shrinking', 1));
+    },
+    async check({ core }) {
+      // Formats 1 to 3 have none of this.
+      const shrinking = core.topics.get('Shrinking');
+      if (shrinking === undefined) return expect(core.givenUp.below('Ignored', '')).toBe(0);
+      expect(core.givenUp.below('Ignored', '')).toBe(Infinity);
+      expect(core.members.byTopic().get('Shrinking')?.[0]?.positionIn(1)).toMatchObject({ offset: 0, isAbsent: true });
+      expect([shrinking.readQueueNums, core.removedQueues.drainingFrom(shrinking)]).toEqual([2, 1]);
     },
   },
   'queue locks': {

@@ -14,3 +14,4 @@ export { StaleRouteSender } from './clients/stale-route-sender';
 export { DAMAGES, DAMAGE_LOGS, FILE_KINDS, damageFile, filesByKind, type Damage, type FileKind } from './faults/damage';
 export { SimulatedObjectStore } from './faults/simulated-object-store';
 export { History } from './history';
+export { WireClient } from './clients/wire-client';

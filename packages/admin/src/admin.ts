@@ -178,7 +178,7 @@ export class Admin {
 
   /** Begins a change of queue counts that hides no message. @internal */
   queueResize(options: ResizeOptions): QueueResize {
-    return new QueueResize(this, this.rpc, options);
+    return new QueueResize(this, this.topicExpansion(), options);
   }
 
   /** Finds the replica groups that a change of a whole cluster would miss now. @internal */

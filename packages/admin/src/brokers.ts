@@ -178,6 +178,24 @@ export class BrokerAdmin {
   }
 
   /**
+   * Ends a reader's claim to the messages of a topic on one replica group, until it reads again. They stay readable
+   * until they expire or the disk needs their space. BatonMQ only.
+   * @param address the master
+   * @param whose without a group: the messages that wait for the topic's first group, or a dead-letter topic's letters.
+   * `pending` is a kind of the broker's own work, such as `delayed-messages`, and covers only its present messages
+   */
+  async giveUpMessages(
+    address: string,
+    whose: { readonly topic: string; readonly group?: string | undefined } | { readonly pending: string },
+  ): Promise<void> {
+    const request =
+      'pending' in whose
+        ? Requests.GiveUpPending.request({ work: whose.pending })
+        : Requests.GiveUpMessages.request({ topic: whose.topic, group: whose.group });
+    await this.rpc.invoke(address, 'giving up messages', { ...request, timeoutMs: 10_000 });
+  }
+
+  /**
    * Deletes commit log files older than `fileReservedTime`, regardless of `deleteWhen`.
    * @throws ClientError REQUEST_FAILED, with the reason, if a BatonMQ broker has to keep such a file
    */

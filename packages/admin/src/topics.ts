@@ -113,7 +113,7 @@ export class TopicAdmin {
   resizeFactsAt(
     address: string,
     topic: string,
-  ): Promise<{ offlineBroadcasters?: readonly string[] | undefined; movesDelayed?: boolean | undefined }> {
+  ): Promise<{ drainsQueues?: boolean | undefined; movesDelayed?: boolean | undefined }> {
     const type = Requests.QueryTopicConsumeByWho;
     return this.rpc.json(address, `the groups of ${topic}`, type, { topic, forResize: true });
   }
@@ -178,9 +178,15 @@ export class TopicAdmin {
 
   /**
    * Creates or changes a topic on one broker; resolves when its in-sync replicas and the name servers have it.
-   * @param attributes `+key=value,-key`: sets and removes
+   * A BatonMQ broker keeps removed read queues for as long as a reader needs them.
+   * @param config its `attributes` are `+key=value,-key`, which sets and removes
+   * @param options.allowsUnread removes read queues at once, and gives up their messages
    */
-  async save(address: string, config: Omit<TopicConfig, 'attributes'> & { attributes?: string }): Promise<void> {
+  async save(
+    address: string,
+    config: Omit<TopicConfig, 'attributes'> & { attributes?: string },
+    options: { readonly allowsUnread?: boolean } = {},
+  ): Promise<void> {
     const request = {
       ...Requests.UpdateAndCreateTopic.request({
         topic: config.topicName,
@@ -192,6 +198,7 @@ export class TopicAdmin {
         topicSysFlag: config.topicSysFlag ?? 0,
         order: config.order ?? false,
         attributes: config.attributes,
+        allowsUnread: options.allowsUnread || undefined,
       }),
       timeoutMs: 10_000,
     };
@@ -199,9 +206,10 @@ export class TopicAdmin {
   }
 
   /** Like `save`, in batches. */
-  async saveAll(address: string, topics: readonly TopicConfig[]): Promise<void> {
+  async saveAll(address: string, topics: readonly TopicConfig[], options: { readonly allowsUnread?: boolean } = {}): Promise<void> {
+    const header = { allowsUnread: options.allowsUnread || undefined };
     for (const topicConfigList of inBatches(topics)) {
-      const request = { ...Requests.UpdateAndCreateTopicList.request({}, { topicConfigList }), timeoutMs: 10_000 };
+      const request = { ...Requests.UpdateAndCreateTopicList.request(header, { topicConfigList }), timeoutMs: 10_000 };
       await this.rpc.invoke(address, `creating ${topicConfigList.length} topics`, request);
     }
   }

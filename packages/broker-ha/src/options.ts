@@ -134,8 +134,11 @@ export interface RoleListener {
   /**
    * The master has deleted all of this slave's log and more. Must stop the replication service in this tick, discard
    * the log and the epochs, and start a new service. Without this method the slave stays out of the SyncStateSet.
+   * @param fileSize the size in bytes that the files of the new log must have; only with `isFileSizeFree`
    */
-  startOver?(): void;
+  startOver?(fileSize?: number): void;
+  /** Whether a slave with an empty log starts over to take its master's size of log files. */
+  readonly isFileSizeFree?: boolean;
   /**
    * Called with true when this master has rejected all sends for 5 s because it is cut off, and with false when that
    * ends. Meanwhile clients should not be routed to it as master.

@@ -81,7 +81,7 @@ export interface StorageCondition {
   readonly writeError: string | undefined;
   /** Duration of the sync in flight, in ms, whether or not anything waits for it; 0 if there is none. */
   readonly syncingMs: number;
-  /** The offset at which the first unexpired file begins. */
+  /** The offset at which the first file begins that is unexpired or has an owed message. */
   readonly unexpiredStart: number;
 }
 

@@ -27,6 +27,7 @@ import { PortCheck } from './role/port-check';
 import { RequestedTransfer } from './role/requested-transfer';
 import { RoleChanger } from './role/role-changer';
 import { isBehindNat } from './replication/nat';
+import { mayTakeFileSize, takeFileSize } from './replication/master-file-size';
 import { fetchChecksum, fetchHaInfo } from './replication/master-queries';
 
 /** The parts of a `Host` that replication uses. */
@@ -138,6 +139,8 @@ export class ReplicationParts {
       historyId: () => this.listener?.startOver && this.listener.historyId?.(),
       mayBeMember: () => this.mayBeMember,
       startOver: () => this.listener?.startOver?.(),
+      mayTakeFileSize: () => mayTakeFileSize(log, this.listener),
+      takeFileSize: (master) => takeFileSize(log, this.listener, master),
       onLost: () => {
         // The master may have added this replica since the last poll.
         this.mayBeMember = true;

@@ -1,7 +1,8 @@
 /** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
-export { usedRatio } from './cleaning/clean-policy';
+export { cleaningModeOf, reservedHoursOf } from './cleaning/clean-policy';
 export { DISCARDED } from './cleaning/discarded-files';
-export type { OwedLog } from './cleaning/owed-log';
+export { Fullness, usedRatio } from './cleaning/fullness';
+export { UNKNOWN_NEEDS, type NeededLog, type OwedLog } from './cleaning/owed-log';
 export { maskBadSectors } from './damage/bad-sectors';
 export { FileSeries } from './file-series';
 export { BATCH_UNIT_BYTES, BatchUnit, writeBatchUnit } from './format/batch-unit';
@@ -12,6 +13,7 @@ export { CLOCK_AT_PUT, CLOCK_TOLERANCE_MS, putTime } from './format/put-time';
 export { systemMarkOf } from './format/system-mark';
 export type { InheritedDeletion } from './inherited/inheritance';
 export { isImplicitLmq, isLmqName, isLmqTopic } from './lmq/lmq-name';
+export { USUAL_LOG_FILE_BYTES } from './log/log-file-size';
 export { OpenFiles } from './open-files';
 export type { QueueEnd } from './queue/queue-ends';
 export { TopicDirectories } from './queue/topic-directories';

@@ -1,6 +1,8 @@
 import type { Host, Lifecycle } from '@batonmq/host';
 import type { CleaningResult } from './cleaning/cleaner';
 import type { ExpiryClock } from './cleaning/expiry-clock';
+import type { Fullness } from './cleaning/fullness';
+import { fittingLogFileSize } from './log/log-file-size';
 import type { OwedLog } from './cleaning/owed-log';
 import type { RetentionHolds } from './cleaning/retention-holds';
 import type { StoreDamage } from './damage/store-damage';
@@ -8,7 +10,7 @@ import type { ArrivalListener } from './dispatch/dispatcher';
 import { StoreError } from './errors';
 import type { Inheritance } from './inherited/inheritance';
 import type { LmqCatalog } from './lmq/lmq-catalog';
-import { type ResolvedOptions, type StoreOptions, resolveOptions, DYNAMIC_STORE_OPTIONS } from './options';
+import { type ResolvedOptions, type StoreOptions, UNSET_OPTIONS, resolveOptions, DYNAMIC_STORE_OPTIONS } from './options';
 import type { BatchInput, MessageInput, PutResult } from './put/messages';
 import { type QueueEnd, queueEndsBelow, restoreQueueEnd } from './queue/queue-ends';
 import type { TopicDirectories } from './queue/topic-directories';
@@ -105,6 +107,16 @@ export class MessageStore extends StoreReader implements Lifecycle {
   validate(): void {
     if (!this.isValidated) validateStore(this.services);
     this.isValidated = true;
+  }
+
+  /**
+   * The size in bytes that this store's log files have, or that fits the volume of a new store. Call it after
+   * `takeLock`.
+   * @throws HostError
+   * @internal
+   */
+  fittingLogFileSize(): number {
+    return fittingLogFileSize(this.host.files, this.options, this.services.directoryLock);
   }
 
   /** The deletions of topics that RocketMQ made before this store was taken over. @internal */
@@ -313,13 +325,11 @@ export class MessageStore extends StoreReader implements Lifecycle {
 
   /**
    * Applies new values of {@link DYNAMIC_STORE_OPTIONS}. Omitted options keep their values.
-   * `cleanFileForciblyEnable: undefined` restores its default.
+   * `undefined` restores the default of an option whose absence has a meaning, such as `fileReservedTime`.
    */
   reconfigure(options: Pick<StoreOptions, (typeof DYNAMIC_STORE_OPTIONS)[number]>): void {
     for (const key of DYNAMIC_STORE_OPTIONS) Object.assign(this.options, { [key]: options[key] ?? this.options[key] });
-    if ('cleanFileForciblyEnable' in options) {
-      Object.assign(this.options, { cleanFileForciblyEnable: options.cleanFileForciblyEnable });
-    }
+    for (const key of UNSET_OPTIONS) if (key in options) Object.assign(this.options, { [key]: options[key] });
     this.services.readService.refreshLimits();
   }
 
@@ -333,9 +343,19 @@ export class MessageStore extends StoreReader implements Lifecycle {
     return this.services.deps.cleaner.expiryClock;
   }
 
-  /** Whether the disk is above `diskMaxUsedSpaceRatio`. @internal */
-  get isLowOnSpace(): boolean {
-    return this.services.deps.cleaner.space().isLow;
+  /** Lets a disk that is short of space look for deletable files again without waiting for its interval. @internal */
+  cleanSoon(): void {
+    this.services.deps.cleaner.retrySoon();
+  }
+
+  /** Up to a second old. @internal */
+  get fullness(): Fullness {
+    return this.services.deps.cleaner.fullness;
+  }
+
+  /** The commit log offset at which the first unexpired file begins. @internal */
+  get unexpiredStart(): number {
+    return this.services.deps.cleaner.unexpiredStart;
   }
 
   /**

@@ -2,8 +2,8 @@ import { parseIp } from '@batonmq/message';
 import { StoreError } from './errors';
 
 /**
- * Store options, with RocketMQ's key names and meanings (store-format.md 17). So are the defaults, except those of
- * `flushDiskType` and `cleanFileForciblyEnable`. Sizes are in bytes.
+ * Store options, with RocketMQ's key names and meanings (store-format.md 17). So are the defaults, unless an option
+ * states its own. Sizes are in bytes.
  */
 export interface StoreOptions {
   /** The only required option. Created if missing. */
@@ -37,17 +37,17 @@ export interface StoreOptions {
   readonly messageIndexEnable?: boolean;
   readonly maxHashSlotNum?: number;
   readonly maxIndexNum?: number;
-  /** Hours. */
-  readonly fileReservedTime?: number;
+  /** Hours. Default 72, but a broker's store then keeps owed messages until the disk needs their space. */
+  readonly fileReservedTime?: number | undefined;
   /** Hours of the day, separated by `;`. */
   readonly deleteWhen?: string;
   /** Percent. */
   readonly diskMaxUsedSpaceRatio?: number;
-  /** Percent. Above it, `cleanFileForciblyEnable` deletes unexpired files too. */
-  readonly diskSpaceCleanForciblyRatio?: number;
-  /** Percent. Above it, puts are rejected. */
-  readonly diskSpaceWarningLevelRatio?: number;
-  /** The three ratios do not apply while this many bytes are free. Default 0: they always apply. */
+  /** Percent. Above it, `cleanFileForciblyEnable` deletes unexpired files too. Default 85. */
+  readonly diskSpaceCleanForciblyRatio?: number | undefined;
+  /** Percent. Above it, puts are rejected. Default: 90, and only while less than 4 GiB are free. */
+  readonly diskSpaceWarningLevelRatio?: number | undefined;
+  /** The three ratios do not apply while this many bytes are free. Default 0: there is no such amount. */
   readonly diskSpaceSufficientBytes?: number;
   /**
    * Whether unexpired files are deleted above `diskSpaceCleanForciblyRatio`. Default: only those that a broker knows
@@ -99,11 +99,11 @@ const DEFAULTS = {
   messageIndexEnable: true,
   maxHashSlotNum: 5_000_000,
   maxIndexNum: 20_000_000,
-  fileReservedTime: 72,
+  fileReservedTime: undefined,
   deleteWhen: '04',
   diskMaxUsedSpaceRatio: 75,
-  diskSpaceCleanForciblyRatio: 85,
-  diskSpaceWarningLevelRatio: 90,
+  diskSpaceCleanForciblyRatio: undefined,
+  diskSpaceWarningLevelRatio: undefined,
   diskSpaceSufficientBytes: 0,
   cleanFileForciblyEnable: undefined,
   cleanResourceInterval: 10_000,
@@ -125,9 +125,18 @@ const DEFAULTS = {
   scrubInterval: 24 * 3_600_000,
 };
 
-/** Store options with all defaults applied. */
-export type ResolvedOptions = Required<Omit<StoreOptions, 'cleanFileForciblyEnable'>> &
-  Pick<StoreOptions, 'cleanFileForciblyEnable'>;
+/** The options whose absence means something else than any value. */
+export const UNSET_OPTIONS = [
+  'cleanFileForciblyEnable',
+  'diskSpaceCleanForciblyRatio',
+  'diskSpaceWarningLevelRatio',
+  'fileReservedTime',
+] as const;
+
+type UnsetOption = (typeof UNSET_OPTIONS)[number];
+
+/** Store options with all defaults applied. An option whose absence has a meaning stays undefined. */
+export type ResolvedOptions = Required<Omit<StoreOptions, UnsetOption>> & Pick<StoreOptions, UnsetOption>;
 
 /** The options that `MessageStore.reconfigure` changes while the store runs. */
 export const DYNAMIC_STORE_OPTIONS = [
@@ -173,8 +182,7 @@ function checkValues(options: ResolvedOptions): void {
     throw bad('storePathRootDir', 'a directory');
   }
   for (const key of Object.keys(DEFAULTS) as (keyof typeof DEFAULTS)[]) {
-    // The only option without a default is a flag.
-    const type = typeof (DEFAULTS[key] ?? false);
+    const type = key === 'cleanFileForciblyEnable' ? 'boolean' : typeof (DEFAULTS[key] ?? 0);
     if (options[key] !== DEFAULTS[key] && typeof options[key] !== type) throw bad(key, `a value of type ${type}`);
   }
   if (!['ASYNC_FLUSH', 'SYNC_FLUSH'].includes(options.flushDiskType)) {

@@ -1,4 +1,5 @@
 import { SYS_FLAG, FOUND, type RecordHeader } from '@batonmq/message';
+import { Fullness } from './cleaning/fullness';
 import { AppendCheck } from './damage/append-check';
 import { hasUnit, isFiller } from './damage/filler';
 import { VerifiedReads } from './damage/verified-reads';
@@ -48,7 +49,7 @@ export interface StorageCondition {
   readonly writeError: string | undefined;
   /** Duration of the sync in flight, in ms, whether or not anything waits for it; 0 if there is none. */
   readonly syncingMs: number;
-  /** The offset at which the first unexpired file begins. */
+  /** The offset at which the first file begins that is unexpired or has an owed message. */
   readonly unexpiredStart: number;
 }
 
@@ -262,13 +263,13 @@ export class ReplicaLog {
   /** The state of the disk. Its usage is up to a second old. */
   condition(): StorageCondition {
     const { cleaner } = this.deps;
-    const { isFull, isLow } = cleaner.space();
+    const { fullness } = cleaner;
     return {
-      isFull,
-      isLowOnSpace: isLow,
+      isFull: fullness >= Fullness.FULL,
+      isLowOnSpace: fullness >= Fullness.LOW,
       writeError: this.commitLog.creationFailure ?? this.hooks.queueFailure(),
       syncingMs: this.hooks.syncingMs(),
-      unexpiredStart: cleaner.unexpiredStart,
+      unexpiredStart: cleaner.keptStart,
     };
   }
 

@@ -1,6 +1,7 @@
 // What real file systems do that a plain disk does not: stable pages, quotas and compression.
 import { HostError, nodeHost, silentLog } from '@batonmq/host';
 import { truncatedMessages } from '../src/index';
+import { fixedOwedLog } from './fixed-owed-log';
 import { ABORT, CHECKPOINT, ObservedStore, PERIOD_MS, RECORD, REPLICA, SYNC_FLUSH, logFile } from './observed-store';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 
@@ -61,7 +62,7 @@ describe('a file that is being synced is not written, because that can wait for 
 describe('a quota, which the usage of the disk does not show', () => {
   async function consumedStore(): Promise<ObservedStore> {
     const node = await ObservedStore.with('abcdefghi', { cleanFileForciblyEnable: undefined });
-    node.store.setOwedLog({ releaseBelow: async (wanted) => wanted, describeHolder: () => '' });
+    node.store.setOwedLog(fixedOwedLog());
     await node.checkpoint();
     return node;
   }
@@ -91,7 +92,7 @@ describe('a quota, which the usage of the disk does not show', () => {
       cleanFileForciblyEnable: undefined,
       mappedFileSizeCommitLog: fileBytes,
     });
-    node.store.setOwedLog({ releaseBelow: async (wanted) => wanted, describeHolder: () => '' });
+    node.store.setOwedLog(fixedOwedLog());
     await node.send('abcdefg', { body: Buffer.alloc(3 << 20) });
     await node.pass(PERIOD_MS);
     await node.send('h');

@@ -13,6 +13,7 @@ import { DiskSpace } from './core/space/disk-space';
 import { routeConfigRequests } from './handlers/admin/config-requests';
 import { routeDamageRequests } from './handlers/admin/damage-requests';
 import { routeDeliveryFacts } from './handlers/admin/delivery-facts';
+import { routeGiveUpRequests } from './handlers/admin/give-up-requests';
 import { routeMissingFilesRequest } from './handlers/admin/missing-files-request';
 import { routeOwedMessagesRequest } from './handlers/admin/owed-messages-request';
 import { routePermissionRequests } from './handlers/admin/permission-requests';
@@ -35,6 +36,8 @@ import { routeTopicRequests } from './handlers/topic-requests';
 const CHECK_OFFSETS_MS = 1000;
 /** The interval while unchecked offsets remain. */
 const CHECK_MORE_MS = 10;
+const SAVE_MEMBERS_MS = 1000;
+const DRAIN_QUEUES_MS = 5000;
 /** About a tenth of a second of dispatch. */
 const MAX_UNDISPATCHED_BYTES = 16 << 20;
 /** Sends wait while more than this is confirmed but not yet readable. Waiting for a replica does not count. */
@@ -125,6 +128,16 @@ const tables: Basic = {
   },
 };
 
+const readers: Basic = {
+  build: ({ members, queueDraining }) => ({
+    lead(_epoch, scope) {
+      scope.timers.every(SAVE_MEMBERS_MS, () => members.save());
+      scope.timers.every(DRAIN_QUEUES_MS, () => void queueDraining.run());
+    },
+    follow: () => members.disconnectAll(),
+  }),
+};
+
 const admission: Basic = {
   build(core) {
     const { log } = core.store;
@@ -154,6 +167,7 @@ const operators: Basic = {
     routeDamageRequests(requests, core);
     routeMissingFilesRequest(core);
     routeOwedMessagesRequest(core);
+    routeGiveUpRequests(core);
     routePermissionRequests(core);
     routeDeadLetterRequests(core);
     routeStatsRequests(requests, core);
@@ -175,6 +189,7 @@ export const basics: readonly Basic[] = [
   sending,
   pulling,
   tables,
+  readers,
   admission,
   clients,
   operators,

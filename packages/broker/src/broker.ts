@@ -19,7 +19,7 @@ import { basics } from './basics';
 import { catalogOf, checkDependencies, keysOf, type Capability, type LifecycleHooks } from './capability';
 import { inBuildOrder } from './capability-order';
 import { buildCore, type BrokerCore } from './core/core';
-import type { ExpiredLog } from './core/storage/open-store';
+import { findLogFileSize, type ExpiredLog } from './core/storage/open-store';
 import type { BrokerSettings, EffectiveSettings } from './core/settings';
 import { checkHooks } from './core/hooks/check-hooks';
 import type { MessageHooks } from './core/hooks/message-hooks';
@@ -59,6 +59,8 @@ export class Broker implements Lifecycle {
   /** Set while the parts are being replaced. */
   private restart: Promise<void> | undefined;
   private isStopping = false;
+  /** No key sets the size of log files, so the store or the master decides it. */
+  private readonly isFileSizeFree: boolean;
   private readonly ackSettings: AckSettings;
   private readonly roleEvents: RoleEvents;
   private readonly localPeers = new Set<Peer>();
@@ -86,13 +88,15 @@ export class Broker implements Lifecycle {
     requireAccessControl(settings, capabilities);
     checkDependencies(capabilities);
     checkHooks(options);
+    this.isFileSizeFree = settings.mappedFileSizeCommitLog === undefined;
     this.ackSettings = new AckSettings(settings);
     this.roleEvents = new RoleEvents(host.log);
     this.parts = this.build(settings);
   }
 
   /**
-   * Shared state and extension points, for BatonMQ's programs and tests. Replaced when a slave starts over.
+   * Shared state and extension points, for BatonMQ's programs and tests. Replaced when a slave starts over, and by a
+   * start that finds another size of log files.
    * @internal
    */
   get core(): BrokerCore {
@@ -189,6 +193,7 @@ export class Broker implements Lifecycle {
    * @throws HostError ADDRESS_IN_USE; StoreError; BrokerError METADATA_UNREADABLE
    */
   async start(): Promise<void> {
+    if (this.isFileSizeFree) await this.fitLogFiles();
     this.end = await startAll(this.parts.components);
   }
 
@@ -205,7 +210,7 @@ export class Broker implements Lifecycle {
       ackSettings,
       catalog: catalogOf(capabilities),
       extraKeys: keysOf(capabilities),
-      checkNextStart: (next: BrokerSettings) => checkNextStart(next, config, capabilities, host.files),
+      checkNextStart: (next: BrokerSettings) => checkNextStart(next, this.core.config, capabilities, host.files),
       updatedKeys: this.updatedKeys,
       hooks: this.options,
     };
@@ -217,20 +222,38 @@ export class Broker implements Lifecycle {
     core.requests.intercept(auditChanges(host.log, core.catalog));
 
     const listeners = new ClientListeners(core);
-    const roleSwitch = new RoleSwitch(core, hooks, () => this.startOver(), this.roleEvents, listeners);
+    const roleSwitch = new RoleSwitch(core, hooks, (fileSize) => this.startOver(fileSize), this.roleEvents, listeners);
+    roleSwitch.isFileSizeFree = this.isFileSizeFree;
     const components = [core, ...hooks.map(lifecycleOf), core.state, core.metadataApplier, listeners, roleSwitch];
     return { core, listeners, components };
+  }
+
+  /** The size is known only when the store is locked, but the components are built with it. */
+  private async fitLogFiles(): Promise<void> {
+    const { core } = this;
+    const fileSize = await findLogFileSize(core).catch(async (error: unknown) => {
+      await core.stop();
+      throw error;
+    });
+    if (fileSize === core.store.log.fileSize) return;
+    await core.stop();
+    this.rebuild(fileSize);
+  }
+
+  private rebuild(mappedFileSizeCommitLog: number, expiredLog?: ExpiredLog): void {
+    this.parts = this.build({ ...this.core.config, mappedFileSizeCommitLog }, expiredLog);
+    for (const listener of this.rebuildListeners) listener();
   }
 
   /**
    * Restarts this slave without its log (docs/internals/replication.md, "Retention"). Every component is built again,
    * so that none needs a way to forget the old log, and the slave takes the same path as a new replica.
    */
-  private startOver(): void {
+  private startOver(fileSize = this.store.log.fileSize): void {
     if (this.isStopping || this.restart !== undefined) return;
     const release = this.host.keepAlive?.();
     const closeLocalPeers = (): void => [...this.localPeers].forEach((peer) => peer.close());
-    this.restart = this.replaceParts().finally(() => {
+    this.restart = this.replaceParts(fileSize).finally(() => {
       this.restart = undefined;
       closeLocalPeers();
       release?.();
@@ -238,7 +261,7 @@ export class Broker implements Lifecycle {
     closeLocalPeers();
   }
 
-  private async replaceParts(): Promise<void> {
+  private async replaceParts(fileSize: number): Promise<void> {
     const { log, timers } = this.host;
     const report = (error: unknown): void => log.error({ ...errorFields(error) }, 'failed to start over; retrying');
     const heldFrom = Math.min(this.store.log.heldOffset(), this.store.log.dispatchedOffset());
@@ -247,9 +270,9 @@ export class Broker implements Lifecycle {
     await this.end().catch(report);
     while (!this.isStopping) {
       try {
-        this.parts = this.build(this.core.config, { heldFrom });
-        for (const listener of this.rebuildListeners) listener();
-        return await this.start();
+        this.rebuild(fileSize, { heldFrom });
+        this.end = await startAll(this.parts.components);
+        return;
       } catch (error) {
         report(error);
         await sleep(timers, START_OVER_RETRY_MS);

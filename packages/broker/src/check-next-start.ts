@@ -33,7 +33,7 @@ export function checkNextStart(
     });
   }
 
-  const key = FIXED_KEYS.find((one) => next[one] !== running[one]);
+  const key = FIXED_KEYS.find((one) => next[one] !== undefined && next[one] !== running[one]);
   if (key === undefined) return;
   throw new ConfigError('CONFIG_INVALID', `${key} is ${next[key]}, but the files of this store have ${running[key]}`, {
     key,

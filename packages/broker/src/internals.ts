@@ -33,7 +33,6 @@ export type { GroupMessage, PopState } from './core/read/pop-lookup';
 export { LogReader, tryReadQueue } from './state/log-reader';
 export { LoadWaits } from './core/read/load-waits';
 export { ConsumerLag } from './core/offsets/consumer-lag';
-export type { ReaderPosition } from './core/offsets/consumer-lag';
 export { nowOf } from './state/state-machine';
 export { MetadataLog } from './core/metadata/metadata-log';
 export { CheckpointWriter } from './capabilities/pop/in-flight/checkpoint-writer';

@@ -133,7 +133,7 @@ describe('defaults', () => {
       'store',
       defaultsOf(storeConfig),
       {
-        mappedFileSizeCommitLog: 1073741824,
+        mappedFileSizeCommitLog: undefined,
         mappedFileSizeConsumeQueue: 6000000,
         maxMessageSize: 4194304,
         maxIndexNum: 20000000,

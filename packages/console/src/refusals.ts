@@ -39,15 +39,7 @@ export const REFUSALS = {
   'not-writable': ['CONFLICT', 'the topic {name} has no write permission (edit the topic to grant it)'],
   'hides-messages': [
     'HIDES_MESSAGES',
-    '{problem} (keep as many read queues as write queues, and drain queues before you remove them; or select "Allow unread messages")',
-  ],
-  'hides-count': [
-    'HIDES_MESSAGES',
-    'the removed queues have up to {count} unread messages: {problem} (follow the steps above, or select "Allow unread messages")',
-  ],
-  'foreign-readers': [
-    'HIDES_MESSAGES',
-    'the removed queues may have messages that groups of other teams have not read (lower only the write queues, and ask an operator to lower the read queues)',
+    '{problem} (keep as many read queues as write queues, or select "Allow unread messages")',
   ],
   'no-receiver': ['BAD_REQUEST', 'no online consumer would get the next letter: {problem}'],
   'redrive-record': ['BAD_REQUEST', 'the offsets of {name} record which dead letters were redriven or discarded'],

@@ -17,7 +17,7 @@ function cluster(registered = ['a', 'b'], brokerIdOfB = 0) {
   }));
   const change = jest.fn(async (..._: unknown[]) => 1);
   const resizeOrder = jest.fn(async (..._: unknown[]) => {});
-  const resize = { check: jest.fn(async (_: unknown) => {}), verify: jest.fn(async () => {}) };
+  const resize = { prepare: jest.fn(async (_: unknown) => {}) };
   const queueResize = jest.fn((_: unknown) => resize);
   const admin = {
     nameServers: { addresses: ['names:1'], resizeOrder },
@@ -121,7 +121,7 @@ it.each(['%RETRY%billing+orders', 'broker.example'])('accepts the name %s, which
 it('edits a topic without granting access to it', async () => {
   const { run, change } = cluster();
   await run('updateTopic', { name: 'orders', ...TOPIC, perm: 0 });
-  expect(change).toHaveBeenCalledWith('a', { ...TOPIC, perm: 0 });
+  expect(change).toHaveBeenCalledWith('a', { ...TOPIC, perm: 0 }, { allowsUnread: false });
 });
 
 it('passes a new number of queues on to the order list', async () => {
@@ -136,21 +136,15 @@ it.each([
   ['createTopic', { name: 'orders', cluster: 'main', messageType: 'UNSPECIFIED', ...TOPIC }],
 ] as const)('%s changes nothing if that would hide messages, unless it is allowed', async (name, input) => {
   const { run, change, resize, queueResize } = cluster();
-  resize.check.mockRejectedValueOnce(new BatonError('HIDES_MESSAGES', '3 unread messages'));
+  resize.prepare.mockRejectedValueOnce(new BatonError('HIDES_MESSAGES', '3 unread messages'));
   expect(await run(name, input).catch(failureOf)).toMatchObject({
     status: 409,
     message: expect.stringMatching(/^3 unread messages/),
   });
-  expect(resize.check).toHaveBeenCalledWith([expect.objectContaining({ after: expect.objectContaining(TOPIC) })]);
+  expect(resize.prepare).toHaveBeenCalledWith([expect.objectContaining({ after: expect.objectContaining(TOPIC) })]);
   expect(change).not.toHaveBeenCalled();
 
   await run(name, { ...input, allowsUnread: true });
   expect(queueResize.mock.calls).toMatchObject([[{ allowsUnread: false }], [{ allowsUnread: true }]]);
 });
 
-it('fails if messages arrive in removed queues, and still resizes the order list', async () => {
-  const { run, resize, resizeOrder } = cluster();
-  resize.verify.mockRejectedValue(new Error('new messages'));
-  await expect(run('updateTopic', { name: 'orders', ...TOPIC })).rejects.toThrow('new messages');
-  expect(resizeOrder).toHaveBeenCalled();
-});

@@ -13,7 +13,7 @@ import { RaftConsensus } from '../src/raft/raft-consensus';
 import { CLUSTER, addressOf, checkCodeOf, liveView } from './group-states';
 
 /** The version of the commands that each format version writes. New rules need a new format version. */
-const RULES_BY_FORMAT: Record<number, number> = { 1: 2, 2: 2, 3: 2 };
+const RULES_BY_FORMAT: Record<number, number> = { 1: 2, 2: 2, 3: 2, 4: 2 };
 /** The second is the response to an accepted election. */
 const SUCCEEDED: number[] = [ResponseCode.SUCCESS, ResponseCode.CONTROLLER_MASTER_STILL_EXIST];
 const FIXTURES = join(__dirname, 'fixtures');

@@ -6,4 +6,4 @@ export const RELEASE = (require('../package.json') as { version: string }).versi
  * The highest format that this release can read. Raise it with any change to what brokers or controllers store
  * (docs/decisions/0042-format-version.md).
  */
-export const FORMAT_VERSION = 3;
+export const FORMAT_VERSION = 4;

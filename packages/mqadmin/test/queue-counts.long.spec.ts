@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Consumer, Producer, type ConsumerOptions } from '@batonmq/client';
+import { Consumer, Producer, type ConsumerOptions, type MessageHandler } from '@batonmq/client';
 import { startCluster, type LiveCluster } from '@batonmq/testing';
 import { mqadmin } from './command-line';
 import { virtual } from './virtual-machine';
@@ -35,8 +35,8 @@ async function counts(): Promise<string> {
 }
 
 /** Starts a member of the group `billing`, and lets it catch up. */
-async function consume(options: Partial<ConsumerOptions> = {}): Promise<Consumer> {
-  const consumer = new Consumer({ nameServers: mq.nameServers, group: 'billing', topic, ...options }, () => {});
+async function consume(options: Partial<ConsumerOptions> = {}, handler: MessageHandler = () => {}): Promise<Consumer> {
+  const consumer = new Consumer({ nameServers: mq.nameServers, group: 'billing', topic, ...options }, handler);
   await consumer.start();
   await virtual.sleep(2000);
   return consumer;
@@ -82,80 +82,91 @@ it(
     expect(await update('-r 4 -w 8')).toEqual(refusal('no consumer would read 4 of the 8 write queues'));
     expect(await counts()).toBe('none');
     await update('');
-    expect(await update('-r 5')).toEqual(refusal(/read 3 of the 8 write queues.*lower only the write.*--allow-unread/));
+    expect(await update('-r 5')).toEqual(refusal(/read 3 of the 8 write queues.*--allow-unread/));
     expect(await counts()).toBe('-r 8 -w 8');
   }),
 );
 
 it(
-  'refuses to hide unread messages until they are read, or that is allowed',
+  'keeps removed queues readable until they are read, and takes sends from older routes',
   virtual.run(async () => {
     await update('');
-    for (const queueId of [0, 4, 7]) await send(queueId);
-    expect(await update('-r 4 -w 4')).toEqual(refusal('2 stored messages that no group has read'));
-    await (await consume()).stop();
-    for (const queueId of [0, 3, 6]) await send(queueId);
-    expect(await update('-r 4 -w 4')).toEqual(refusal('1 unread message of the group billing'));
-    expect(await counts()).toBe('-r 8 -w 8');
+    await send(7);
+    expect(await update('-r 4 -w 4')).toEqual({ code: 0, text: expect.stringContaining('keeps 8 read queues') });
+    await run(`updateTopicPerm -c DefaultCluster -t ${topic} -p 6`);
+    expect(await send(6)).toMatchObject({ queueId: 6 });
+    await virtual.sleep(20_000);
+    expect(await counts()).toBe('-r 8 -w 4');
 
-    expect(await update('-r 7 -w 7')).toMatchObject({ code: 0 });
-    const warning = expect.stringMatching(/warning: .*2 unread messages/);
+    const received: number[] = [];
+    const consumer = await consume({}, ({ queueId }) => void received.push(queueId));
+    await virtual.sleep(15_000);
+    expect(await counts()).toBe('-r 4 -w 4');
+    expect(await send(5)).toMatchObject({ queueId: 1 });
+    await virtual.sleep(2000);
+    await consumer.stop();
+    expect(received.sort((a, b) => a - b)).toEqual([1, 6, 7]);
+  }),
+);
+
+it(
+  'gives the messages of removed queues up, if that is allowed',
+  virtual.run(async () => {
+    await update('');
+    for (const queueId of [4, 7]) await send(queueId);
+    await update('-r 2 -w 2');
+    const warning = expect.stringMatching(/warning: .*up to 2 stored messages/);
     expect(await update('-r 2 -w 2 --allow-unread')).toEqual({ code: 0, text: warning });
     expect(await counts()).toBe('-r 2 -w 2');
   }),
 );
 
 it.each([{}, { group: 'caches', broadcast: true }])(
-  'shrinks a topic in one command if its consumers %j have caught up',
+  'removes queues at once if its consumers %j have caught up',
   virtual.run(async (options) => {
     await update('');
     await send(7);
     const consumer = await consume(options);
+    await virtual.sleep(20_000);
     const result = await update('-r 4 -w 4');
     await consumer.stop();
-    expect(result).toEqual({ code: 0, text: expect.not.stringContaining('warning') });
+    expect(result).toEqual({ code: 0, text: expect.not.stringMatching(/warning|keeps/) });
+    expect(await counts()).toBe('-r 4 -w 4');
   }),
 );
 
 it(
-  'refuses while a broadcasting member has pulled a message but not handled it, and while it is offline',
+  'keeps a queue while a broadcasting member has not handled its message, also while it is away, until that is given up',
   virtual.run(async () => {
     await update('');
     await send(7);
     const clustering = await consume();
-    let finish = (): void => {};
-    const handled = new Promise<void>((resolve) => {
-      finish = resolve;
-    });
-    const member = new Consumer(
-      { nameServers: mq.nameServers, group: 'mirrors', topic, broadcast: true, from: 'first' },
-      () => handled,
-    );
-    await member.start();
-    await virtual.sleep(7000);
-    expect(await update('-r 4 -w 4')).toEqual(refusal('1 unread message of the group mirrors'));
+    const { promise: handled, resolve: finish } = Promise.withResolvers<void>();
+    const member = await consume({ group: 'mirrors', broadcast: true, from: 'first' }, () => handled);
+    await virtual.sleep(20_000);
+    await update('-r 4 -w 4');
+    expect(await counts()).toBe('-r 8 -w 4');
 
     finish();
     await member.stop();
-    expect(await update('-r 4 -w 4')).toEqual(refusal(/1 stored message of an offline group .*mirrors/));
+    await send(7);
+    await virtual.sleep(20_000);
+    expect(await counts()).toBe('-r 8 -w 4');
+    expect(await run(`giveUpMessages -b broker-a -t ${topic} -g mirrors --yes`)).toMatchObject({ code: 0 });
+    await virtual.sleep(10_000);
     await clustering.stop();
-    await run('deleteSubGroup -c DefaultCluster -g mirrors --yes');
+    expect(await counts()).toBe('-r 4 -w 4');
   }),
 );
 
 it(
-  'refuses for an offline broadcasting group while another is online, until it is deleted',
+  'refuses to remove queues with messages at a broker that would hide them',
   virtual.run(async () => {
     await update('');
-    const online = await consume({ group: 'caches', broadcast: true });
-    await (await consume({ group: 'displays', broadcast: true })).stop();
     await send(7);
-    await virtual.sleep(7000);
-    expect(await update('-r 4 -w 4')).toEqual(refusal(/1 stored message of an offline group .*\(displays\)/));
-
-    await run('deleteSubGroup -c DefaultCluster -g displays --yes');
-    expect(await update('-r 4 -w 4')).toMatchObject({ code: 0 });
-    await online.stop();
+    jest.spyOn(topicAdmin(), 'resizeFactsAt').mockResolvedValue({});
+    expect(await update('-r 4 -w 4')).toEqual(refusal('up to 1 stored message, because that broker does not wait'));
+    expect(await counts()).toBe('-r 8 -w 8');
   }),
 );
 
@@ -165,7 +176,7 @@ it(
     await update('');
     jest.spyOn(topicAdmin(), 'resizeFactsAt').mockResolvedValue({});
     jest.spyOn(topicAdmin(), 'delayedAt').mockResolvedValue({ count: 0, isComplete: false });
-    expect(await update('-r 4 -w 4')).toEqual(refusal('an unknown number of delayed messages'));
+    expect(await update('-r 4 -w 4')).toEqual(refusal('may hide delayed messages'));
   }),
 );
 
@@ -176,35 +187,18 @@ it(
     await send(7, { delayMs: 3_600_000 });
     await virtual.sleep(2000);
     jest.spyOn(topicAdmin(), 'resizeFactsAt').mockResolvedValueOnce({});
-    expect(await update('-r 4 -w 4')).toEqual(refusal('up to 1 delayed message'));
+    expect(await update('-r 4 -w 4')).toEqual(refusal('may hide delayed messages'));
     expect(await update('-r 4 -w 4')).toMatchObject({ code: 0 });
   }),
 );
 
 it(
-  'refuses if the unread messages cannot be counted',
+  'refuses if the broker cannot be asked',
   virtual.run(async () => {
     await update('');
     await send(7);
-    jest.spyOn(topicAdmin(), 'groupsAt').mockRejectedValue(new Error('timeout'));
-    expect(await update('-r 4 -w 4')).toEqual(refusal('could not be counted: timeout'));
-  }),
-);
-
-it(
-  'restores the read queues if a message arrives during the change',
-  virtual.run(async () => {
-    await update('-o true');
-    const save = jest.spyOn(topicAdmin(), 'save').mockImplementationOnce(async (...args) => {
-      await send(7);
-      await mq.admin.topics.save(...args);
-    });
-    expect(await update('-r 4 -w 4')).toEqual(refusal(/new messages meanwhile \(1\), so it has 8 read queues again/));
-    save.mockRestore();
-    expect(await counts()).toBe('-r 8 -w 4');
-    expect(await mq.admin.nameServers.orderOf(topic)).toBe('broker-a:4');
-    await (await consume()).stop();
-    expect(await update('-r 4 -w 4')).toMatchObject({ code: 0 });
+    jest.spyOn(topicAdmin(), 'resizeFactsAt').mockRejectedValue(new Error('timeout'));
+    expect(await update('-r 4 -w 4')).toEqual(refusal('could not be counted .timeout'));
   }),
 );
 
@@ -220,8 +214,11 @@ it(
       expect(await updateList([{ topicName: topic, writeQueueNums: 20, perm: 6 }])).toMatchObject({ code: 0 });
       await send(19);
       const shrunk = { topicName: topic, readQueueNums: 4, writeQueueNums: 4, perm: 6 };
-      expect(await updateList([{ ...shrunk, topicName: 'other' }, shrunk])).toEqual(refusal('1 stored message'));
+      const unread = { ...shrunk, topicName: 'other', writeQueueNums: 8 };
+      expect(await updateList([shrunk, unread])).toEqual(refusal('no consumer would read'));
       expect(await counts()).toBe('-r 20 -w 20');
+      expect(await updateList([shrunk])).toMatchObject({ code: 0 });
+      expect(await counts()).toBe('-r 20 -w 4');
       expect(await mq.admin.topics.configsOf('other', {})).toEqual([]);
     } finally {
       rmSync(directory, { recursive: true });

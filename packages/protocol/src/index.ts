@@ -80,10 +80,12 @@ export { diagnosticsField, readDiagnostics } from './diagnostics-field';
 export { readSymptoms, symptomsField, type RedeliveryReport, type SlowSendsReport } from './symptom-fields';
 export { validNames, watchRejections } from './watch-rejections';
 export {
+  DELETED_OWED_PREFIX,
   RELEASE_COMMANDS,
   SPACE_HOLDER_KEY,
   decodeSpaceHolder,
   encodeSpaceHolder,
+  releaseValuesOf,
   type SpaceHolder,
 } from './space-holder';
 export { durabilityAdvice } from './durability-advice';

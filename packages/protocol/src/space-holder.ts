@@ -1,15 +1,21 @@
-/**
- * The arguments of the `mqadmin` command that gives up the messages of each kind of holder. `{cluster}` is that of
- * the broker.
- */
+import { LMQ_PREFIX } from '@batonmq/message';
+
+const GIVE_UP_GROUP = 'giveUpMessages -b {brokerName} -t {topic} -g {group}';
+const GIVE_UP_TOPIC = 'giveUpMessages -b {brokerName} -t {topic}';
+
+/** The arguments of the `mqadmin` command that gives up the messages of each kind of holder. */
 export const RELEASE_COMMANDS = {
-  group: 'resetOffsetByTime -g {group} -t {topic} -s now',
-  'lite-group': 'deleteSubGroup -c {cluster} -g {group}',
-  topic: 'deleteTopic -c {cluster} -t {topic}',
-  'dead-letters': 'deleteTopic -c {cluster} -t %DLQ%{group}',
-  // Each replica keeps pending work by itself, so all of them need the key.
-  pending: 'updateBrokerConfig -c {cluster} -k cleanFileForciblyEnable -v true',
+  group: GIVE_UP_GROUP,
+  'lite-group': GIVE_UP_GROUP,
+  topic: GIVE_UP_TOPIC,
+  'dead-letters': GIVE_UP_TOPIC,
+  pending: 'giveUpMessages -b {brokerName} --pending {workWord}',
 } as const;
+
+/** The values for a holder's command, except `brokerName`. LMQs are given up together. */
+export function releaseValuesOf({ group, topic, work }: SpaceHolder): Record<'group' | 'topic' | 'workWord', string> {
+  return { group, topic: topic.startsWith(LMQ_PREFIX) ? LMQ_PREFIX : topic, workWord: work.replaceAll(' ', '-') };
+}
 
 /** What keeps a broker from deleting its oldest log files, although its disk is filling. */
 export interface SpaceHolder {
@@ -24,6 +30,12 @@ export interface SpaceHolder {
 
 /** The key of the broker's runtime info that has its encoded holder, while there is one. */
 export const SPACE_HOLDER_KEY = 'diskSpaceHolder';
+
+/**
+ * A key of the runtime info for each holder whose owed messages were deleted for space: this, and the encoded holder.
+ * Its value is the number of messages, a space, and the milliseconds since the last deletion.
+ */
+export const DELETED_OWED_PREFIX = 'deletedOwed_';
 
 export const encodeSpaceHolder = ({ kind, group, topic, work }: SpaceHolder): string =>
   new URLSearchParams({ kind, group, topic, work }).toString();

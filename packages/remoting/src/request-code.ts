@@ -175,6 +175,10 @@ export const RequestCode = {
   GET_OWED_MESSAGES: 30032,
   /** Between replicas: how much of the log a slave may delete before it expires. */
   RELEASE_LOG: 30033,
+  /** BatonMQ extension: ends a reader's claim to the messages of a topic. */
+  GIVE_UP_MESSAGES: 30034,
+  /** BatonMQ extension: lets a full disk delete one kind of the broker's pending messages. */
+  GIVE_UP_PENDING: 30035,
   /** The corrupt ranges of a broker's commit log. */
   GET_DAMAGE: 30040,
   GIVE_UP_DAMAGE: 30041,

@@ -1,7 +1,7 @@
 import { text } from '../../support/client-fixture';
 import { fillingDisk } from './filling-disk';
 
-const SKIP = 'mqadmin resetOffsetByTime -g billing -t orders -s now';
+const GIVE_UP = 'mqadmin giveUpMessages -b broker-a -t orders -g billing';
 
 it('names the holder and its remedy before sends stop, in the rejection, and in a metric', async () => {
   const at = await fillingDisk({ brokers: 2 });
@@ -17,8 +17,8 @@ it('names the holder and its remedy before sends stop, in the rejection, and in 
 
   at.fillTo(77);
   await at.pass();
-  expect(await at.holders()).toMatchObject([{ kind: 'space-held-by-group', remedy: expect.stringContaining(SKIP) }]);
-  expect(held()).toMatchObject([{ labels: { consumer_group: 'billing', topic: 'orders', release: SKIP } }]);
+  expect(await at.holders()).toMatchObject([{ kind: 'space-held-by-group', remedy: expect.stringContaining(GIVE_UP) }]);
+  expect(held()).toMatchObject([{ labels: { consumer_group: 'billing', topic: 'orders', release: GIVE_UP } }]);
   expect(await at.rejection()).toBe('');
 
   at.fillTo(92);
@@ -26,9 +26,9 @@ it('names the holder and its remedy before sends stop, in the rejection, and in 
   expect(await at.rejection()).toMatch(
     /the disk is full: the group billing has not read the oldest messages of orders/,
   );
-  expect(await at.rejection()).toContain(SKIP);
+  expect(await at.rejection()).toContain(GIVE_UP);
 
-  await at.run(at.admin.offsets.planReset('billing', 'orders', 'end').then((plan) => plan.apply()));
+  await at.followAdvice();
   await at.pass();
   expect([at.files(), await at.holders(), held()]).toEqual([[1, 1], [], []]);
   expect(await at.rejection()).toContain('no log file can be deleted now');

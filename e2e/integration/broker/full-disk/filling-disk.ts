@@ -5,6 +5,7 @@ import { clientFixture, text } from '../../support/client-fixture';
 export const FILE_BYTES = 16_384;
 /** Two cleaning passes, and the time that a slave waits for its master. */
 export const PASSES_MS = 30_000;
+export const DAYS_MS = 4 * 86_400_000;
 
 /** A group with no durability key set. The group `billing` has read the first message of `orders`, and is offline. */
 export async function fillingDisk(options: Parameters<typeof clientFixture>[0] = {}) {
@@ -43,6 +44,24 @@ export async function fillingDisk(options: Parameters<typeof clientFixture>[0] =
     for (const { machine } of nodes) machine.disk.foreignBytes = (machine.disk.capacityBytes * (percent - 0.5)) / 100;
   }
 
+  /** The error of a send; empty if it succeeds. */
+  const rejection = (): Promise<string> =>
+    run(producer.send({ topic: 'orders', body: 'probe' })).then(
+      () => '',
+      (error: unknown) => `${codeOf(error)} ${textOf(error)}`,
+    );
+
+  /** Does what the command in the rejection of a send does. @returns that command */
+  async function followAdvice(): Promise<string> {
+    const [command = ''] = /mqadmin giveUpMessages -b broker-a( -[\w-]+ [\w%'-]+)+/.exec(await rejection()) ?? [];
+    const words = command.replaceAll("'", '').split(' ');
+    const valueOf = (flag: string) => (words.includes(flag) ? words[words.indexOf(flag) + 1] : undefined);
+    const pending = valueOf('--pending');
+    const whose = pending === undefined ? { topic: valueOf('-t') ?? '', group: valueOf('-g') } : { pending };
+    await run(admin.brokers.giveUpMessages(cluster.master!.address, whose));
+    return words.slice(4).join(' ');
+  }
+
   await fixture.send('first');
   await catchUp();
   return {
@@ -51,6 +70,8 @@ export async function fillingDisk(options: Parameters<typeof clientFixture>[0] =
     catchUp,
     sendFiles,
     fillTo,
+    rejection,
+    followAdvice,
     address: cluster.master!.address,
     pass: (ms = PASSES_MS) => cluster.world.run(ms),
     /** How many files each replica has deleted. */
@@ -61,12 +82,14 @@ export async function fillingDisk(options: Parameters<typeof clientFixture>[0] =
         const { log } = service!.store;
         return Math.ceil((log.maxOffset() - log.minOffset()) / FILE_BYTES);
       }),
-    /** The error of a send; empty if it succeeds. */
-    rejection: (): Promise<string> =>
-      run(producer.send({ topic: 'orders', body: 'probe' })).then(
-        () => '',
-        (error: unknown) => `${codeOf(error)} ${textOf(error)}`,
-      ),
+    /** Lets four days pass, and the brokers delete what they want to. */
+    async passDays(): Promise<void> {
+      cluster.world.shiftWallClocks(DAYS_MS);
+      // A step of the clock counts only after an hour.
+      for (const { service } of cluster.brokers) Object.assign(service!.store.expiryClock, { trustedOffsetMs: Infinity });
+      for (const { address } of cluster.brokers) await run(admin.brokers.deleteExpiredCommitLog(address)).catch(() => {});
+    },
+    metric: (name: string) => [...(master().metrics.find((one) => one.name === name)!.read() as [])],
     /** The findings of `doctor` about what holds the space. */
     holders: async () => {
       const { findings } = await run(admin.doctor({ gracePeriodMs: 0 }));

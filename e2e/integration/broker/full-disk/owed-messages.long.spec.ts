@@ -4,12 +4,10 @@ import { LiteConsumer, Producer } from '@batonmq/client';
 import { TRACE_TOPIC } from '@batonmq/message';
 import { SimulatedObjectStore } from '@batonmq/simulation';
 import { text } from '../../support/client-fixture';
-import { allowErrorLogs } from '../../support/error-logs';
 import { PopScenario } from '../../support/pop-scenario';
 import { FILE_BYTES, PASSES_MS, fillingDisk } from './filling-disk';
 
 const QUEUES = { readQueueNums: 1, writeQueueNums: 1, perm: 6 };
-const DAYS_MS = 4 * 86_400_000;
 
 describe('a filling disk', () => {
   it('deletes the consumed files on every replica, keeps the unread ones, and causes no election', async () => {
@@ -74,7 +72,7 @@ describe('a filling disk', () => {
     expect(await at.catchUp()).toEqual(unread);
   });
 
-  it('still deletes unread messages when they expire', async () => {
+  it('deletes unread messages when they expire by a fileReservedTime that is set', async () => {
     const at = await fillingDisk();
     await at.sendFiles(4);
     await at.run(at.admin.brokers.updateConfig(at.address, 'fileReservedTime', '0'));
@@ -92,7 +90,7 @@ describe('what holds the log', () => {
     at.fillTo(92);
     await at.pass();
     expect(at.deletedFiles()).toEqual([0]);
-    expect(await at.rejection()).toContain('mqadmin deleteTopic -c DefaultCluster -t audit');
+    expect(await at.rejection()).toContain('no group has read the oldest messages of audit');
 
     await at.run(at.admin.topics.delete('audit', { address: at.address }));
     await at.pass();
@@ -115,17 +113,27 @@ describe('what holds the log', () => {
     },
   );
 
-  it('not traces, nor a topic that only a broadcasting group has read, even after a failover', async () => {
-    const at = await fillingDisk({ brokers: 2 });
-    for (const topic of ['prices', TRACE_TOPIC]) await at.run(at.producer.send({ topic, body: 'first' }));
-    await at.catchUp({ group: 'caches', topic: 'prices', broadcast: true });
+  it('unread traces, only until sends would be rejected', async () => {
+    const at = await fillingDisk();
+    await at.run(at.producer.send({ topic: TRACE_TOPIC, body: 'first' }));
     await at.catchUp({ group: 'tracer', topic: TRACE_TOPIC });
-    await at.sendFiles(2, { topic: 'prices' });
     await at.sendFiles(2, { topic: TRACE_TOPIC });
-    at.cluster.master!.start();
-    at.fillTo(87);
+    at.fillTo(90);
     await at.pass();
-    expect(at.files()).toEqual([1, 1]);
+    expect([at.files(), await at.rejection()]).toEqual([[1], '']);
+  });
+
+  it('waiting dead letters, although another group has read past them', async () => {
+    const at = await fillingDisk();
+    await at.sendFiles(3);
+    await at.catchUp({ maxRetries: 0 }, () => {
+      throw new Error('declined');
+    });
+    expect(await at.catchUp({ group: 'alerts', topic: '%DLQ%billing' })).toHaveLength(12);
+    at.fillTo(92);
+    await at.pass();
+    expect(await at.run(at.admin.deadLetters.count('billing'))).toBe(12);
+    expect(await at.rejection()).toContain('the dead letters of the group billing');
   });
 
   it('not the messages of a compacted topic', async () => {
@@ -139,29 +147,7 @@ describe('what holds the log', () => {
     expect(await at.catchUp({ topic: 'prices' })).toContain(bodies.at(-1));
   });
 
-  it('not an offline group that has let messages of that topic expire, until it returns', async () => {
-    const at = await fillingDisk();
-    await at.cluster.createTopic('returns', 1);
-    await at.run(at.producer.send({ topic: 'returns', body: 'first' }));
-    await at.catchUp({ topic: 'returns' });
-    await at.sendFiles(2, { topic: 'returns' });
-    at.cluster.world.shiftWallClocks(DAYS_MS);
-    await at.run(at.admin.brokers.deleteExpiredCommitLog(at.address));
-
-    await at.sendFiles(3, { topic: 'returns' });
-    const orders = await at.sendFiles(3);
-    at.fillTo(87);
-    await at.pass(2 * PASSES_MS);
-    expect(at.files()).toEqual([4]);
-    expect(await at.catchUp()).toEqual(orders);
-
-    await at.catchUp({ topic: 'returns' });
-    const returns = await at.sendFiles(3, { topic: 'returns' });
-    await at.pass();
-    expect(await at.catchUp({ topic: 'returns' })).toEqual(returns);
-  });
-
-  it('a topic that an online group has dropped, until that group is reset or lets its messages expire', async () => {
+  it('a topic that an online group has dropped, until that group is reset', async () => {
     const at = await fillingDisk();
     await at.run(at.producer.send({ topic: 'refunds', body: 'first' }));
     await at.consume({ topic: 'refunds' }, () => {});
@@ -169,20 +155,9 @@ describe('what holds the log', () => {
     await at.catchUp({ group: 'audit' });
     at.fillTo(92);
     await at.pass(2 * PASSES_MS);
-    expect(await at.rejection()).toContain('mqadmin resetOffsetByTime -g billing -t orders -s now');
+    expect(await at.rejection()).toContain('the group billing has not read the oldest messages of orders');
 
     await at.run(at.admin.groups.reset(at.address, 'billing', 'orders', 'end'));
-    await at.pass();
-    expect(at.files()).toEqual([1]);
-
-    at.fillTo(0);
-    await at.pass(2000);
-    await at.sendFiles(3);
-    at.cluster.world.shiftWallClocks(DAYS_MS);
-    await at.run(at.admin.brokers.deleteExpiredCommitLog(at.address));
-    await at.sendFiles(3);
-    await at.catchUp({ group: 'audit' });
-    at.fillTo(87);
     await at.pass();
     expect(at.files()).toEqual([1]);
   });
@@ -227,25 +202,6 @@ describe('what holds the log', () => {
     at.cluster.master!.kill();
     await at.pass();
     expect(await at.catchUp()).toEqual(['paid']);
-  });
-
-  it('an orphaned transaction on every replica, until the cluster is told to give it up', async () => {
-    allowErrorLogs(/deleting a commit log file with pending messages/);
-    const at = await fillingDisk({ brokers: 2 });
-    const producer = new Producer({ ...at.client, group: 'shop', checkTransaction: async () => 'unknown' });
-    await at.run(producer.sendInTransaction({ topic: 'orders', body: 'paid' }, async () => 'unknown'));
-    await at.run(producer.stop());
-    await at.sendFiles(3);
-    await at.catchUp();
-    at.fillTo(92);
-    await at.pass();
-    expect(await at.rejection()).toContain('updateBrokerConfig -c DefaultCluster -k cleanFileForciblyEnable -v true');
-
-    for (const { address } of at.cluster.brokers) {
-      await at.run(at.admin.brokers.updateConfig(address, 'cleanFileForciblyEnable', 'true'));
-    }
-    await at.pass();
-    expect(at.files()).toEqual([1, 1]);
   });
 
   it('a popped message, which is delivered again on the full disk and then acknowledged', async () => {
@@ -307,7 +263,7 @@ describe('lite groups', () => {
     at.fillTo(92);
     await at.pass();
     expect(Math.min(...at.deletedFiles())).toBeGreaterThanOrEqual(3);
-    expect(await at.rejection()).toContain('mqadmin deleteSubGroup -c DefaultCluster -g gateway');
+    expect(await at.rejection()).toContain('mqadmin giveUpMessages -b broker-a -t replies -g gateway');
 
     at.cluster.master!.kill();
     await at.pass(5000);
@@ -332,17 +288,34 @@ describe('lite groups', () => {
     expect([await at.read(), await at.catchUp()]).toEqual([unread, uploaded]);
   });
 
-  it('hold nothing once they have let messages expire while offline', async () => {
+  it('hold expired files until the disk needs their space', async () => {
     const at = await withLiteGroup();
     await at.sendLite(3);
-    at.fillTo(80);
-    await at.pass(2 * PASSES_MS);
-    at.cluster.world.shiftWallClocks(DAYS_MS);
-    for (const { address } of at.cluster.brokers) await at.run(at.admin.brokers.deleteExpiredCommitLog(address));
+    await at.passDays();
+    expect(at.deletedFiles()).toEqual([0, 0]);
 
-    await at.sendLite(3);
     at.fillTo(87);
     await at.pass();
     expect(at.files()).toEqual([1, 1]);
+    const losses = at.metric('batonmq_storage_unread_deleted_total');
+    expect(losses).toMatchObject([{ labels: { holder: 'lite-group', consumer_group: 'gateway', topic: 'replies' } }]);
+  });
+
+  it('hold nothing after their messages are given up, until they read again', async () => {
+    const at = await withLiteGroup();
+    await at.sendLite(3);
+    at.fillTo(92);
+    await at.pass();
+    expect(await at.followAdvice()).toBe('-t replies -g gateway');
+    at.fillTo(87);
+    await at.pass();
+    await at.sendLite(3);
+    await at.pass();
+    expect(at.files()).toEqual([1, 1]);
+
+    await at.read();
+    const unread = await at.sendLite(3);
+    await at.pass();
+    expect(await at.read()).toEqual(unread);
   });
 });

@@ -59,11 +59,14 @@ export class Environment {
   private controllerTimeouts = { scanNotActiveBrokerInterval: 0, jRaftElectionTimeoutMs: 0 };
   /** Clients are silent and no fault is in effect, so checks need not poll as often. */
   isPaused = false;
+  /** Days pass, and `fileReservedTime` is unset. */
+  readonly keepsDefaultRetention: boolean;
 
   constructor(
     readonly plan: ScenarioPlan,
     workloads: readonly Workload[],
   ) {
+    this.keepsDefaultRetention = this.has('days') && workloads.some((one) => one.keepsDefaultRetention);
     this.cluster = new SimulatedCluster({
       traceLevel: 'none',
       ...plan.cluster,
@@ -80,6 +83,7 @@ export class Environment {
         ...(this.has('retention') && { fileReservedTime: String(RETENTION_HOURS), deleteFileBatchMax: '1000' }),
         ...Object.fromEntries(workloads.flatMap(({ brokerProperties = {} }) => Object.entries(brokerProperties))),
         ...plan.cluster.brokerProperties,
+        ...(this.keepsDefaultRetention && { fileReservedTime: undefined }),
       },
       onErrorLog: (line) => {
         if (Number(this.brokerConfig?.inSyncReplicas) > 1 && awaitsFailedMember(line, this.disruptions)) return;

@@ -146,6 +146,10 @@ export class WorkloadContext {
     return this.environment.has(setting);
   }
 
+  keepsDefaultRetention(): boolean {
+    return this.environment.keepsDefaultRetention;
+  }
+
   /** False once a round is over: consumers then stop failing on purpose, so that the backlog drains. */
   isLoaded(): boolean {
     return this.traffic.phase === 'load';

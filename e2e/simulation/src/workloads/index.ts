@@ -1,8 +1,10 @@
+import { absentMember, firstGroup, stoppedGroup } from './backlogs';
 import { clientOrdered, clientPolling, clientPush } from './client';
 import { coldReads } from './cold-reads';
 import { compaction } from './compaction';
 import { fifoPop } from './fifo-pop';
 import { filters } from './filters';
+import { groupStarts } from './group-starts';
 import { groups } from './groups';
 import { hostileTenant } from './hostile-tenant';
 import { liteBursts } from './lite-bursts';
@@ -10,6 +12,7 @@ import { liteExclusive, liteExpiry, liteTopics } from './lite-topics';
 import { offsetResets } from './offset-resets';
 import { pop, priorities } from './pop';
 import { proxy } from './proxy';
+import { queueCounts } from './queue-counts';
 import { quotas } from './quotas';
 import { remotingProxy } from './remoting-proxy';
 import { repair } from './repair';
@@ -60,4 +63,9 @@ export const workloads: readonly Workload[] = [
   offsetResets,
   hostileTenant,
   quotas,
+  stoppedGroup,
+  firstGroup,
+  absentMember,
+  groupStarts,
+  queueCounts,
 ];

@@ -16,6 +16,8 @@ export interface Workload {
   /** Capabilities to install besides the standard ones. `world` is available once brokers start. */
   readonly extraCapabilities?: (world: () => World) => readonly Capability[];
   readonly brokerProperties?: Readonly<Record<string, string>>;
+  /** In runs in which days pass, it leaves `fileReservedTime` unset. */
+  readonly keepsDefaultRetention?: boolean;
   /** Called on a healthy cluster: creates topics and users, and registers loops and checks with the context. */
   setUp(context: WorkloadContext): Promise<void>;
 }

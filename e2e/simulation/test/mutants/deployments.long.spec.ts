@@ -91,7 +91,13 @@ itDetects({
     rounds: [roundOf(8000, crowd('master'), crowd('replica'))],
   },
   mutate: inBrokers(({ store }) => {
-    store.setOwedLog({ releaseBelow: async (offset) => offset, describeHolder: () => '' });
+    store.setOwedLog({
+      owedFrom: Infinity,
+      releaseBelow: async () => ({ owedFrom: Infinity, neededFrom: Infinity }),
+      beforeLoss: async () => () => {},
+      givenUpBelow: () => 0,
+      describeHolder: () => '',
+    });
     Object.assign(store.retention, { below: () => [], findBelow: async () => [] });
   }),
   detectedBy: /is lost|never/,

@@ -40,7 +40,7 @@ import { closedReplicationPorts, unknownReplicationPorts } from './checks/replic
 import { configWarnings, recurringErrors, unknownReports } from './checks/reports';
 import { configurations, otherSettings } from './checks/settings';
 import { isAboutHungDisk, slowSends } from './checks/slow-sends';
-import { spaceHolders } from './checks/space-holders';
+import { deletedForSpace, spaceHolders } from './checks/space-holders';
 import { staleReplicas } from './checks/stale-replicas';
 import { frozenStoreTimes } from './checks/store-times';
 import { failingSends, overdueWork, proxiesUp, rejections, replays } from './checks/symptoms';
@@ -78,6 +78,7 @@ const CHECKS: readonly Check[] = [
   reachable,
   disk,
   spaceHolders,
+  deletedForSpace,
   corruption,
   tieredStorage,
   enoughInSync,

@@ -30,11 +30,9 @@ export const REMEDY_COMMANDS = {
   $showDiscarded: 'printMsg -t TRANS_CHECK_MAX_TIME_TOPIC',
   $redrive: 'redriveDeadLetters -g {group}',
   $discardDeadLetters: 'discardDeadLetters -g {group} --all',
-  $skipBacklog: RELEASE_COMMANDS.group,
-  $deleteGroup: RELEASE_COMMANDS['lite-group'],
-  $deleteTopic: RELEASE_COMMANDS.topic,
-  $deleteDeadLetters: RELEASE_COMMANDS['dead-letters'],
-  $deleteOldestFiles: RELEASE_COMMANDS.pending,
+  $giveUpBacklog: RELEASE_COMMANDS.group,
+  $giveUpTopic: RELEASE_COMMANDS.topic,
+  $giveUpPending: RELEASE_COMMANDS.pending,
 } as const;
 
 /** Address lists are always quoted, so that a command still works after the operator has added `;` and an address. */

@@ -83,6 +83,30 @@ export class TopicExpansion {
     }
   }
 
+  /** Gives the groups that read a topic elsewhere in the cluster, but not yet at this master, their offsets there. */
+  async startReaders(master: BrokerLocation, config: TopicConfig): Promise<void> {
+    const to = { topic: config.topicName, address: master.address };
+    if (to.topic.startsWith(RETRY_PREFIX)) return;
+    try {
+      const { holders } = await this.holdersOf(master, to.topic);
+      const others = holders.filter(({ brokerName }) => brokerName !== master.brokerName);
+      if (others.length === 0) return;
+      const started = await this.admin.topics.groupsAt(to.address, to.topic);
+      const { readers, unreadable, failures } = await readersOf(this.admin, this.findGroup, to.topic, others);
+      for (const reader of readers) {
+        if (!reader.needsOffsets || started.includes(reader.config.groupName)) continue;
+        await this.copyGroup(to, reader);
+        await startOffsets(this.rpc, to.address, reader.config.groupName, config);
+      }
+      for (const error of failures) this.warnings.push(remainingStep.unknownGroups(to, error));
+      for (const [group, error] of unreadable) {
+        if (!started.includes(group)) this.warnings.push(remainingStep.group(to, group, error));
+      }
+    } catch (error) {
+      this.warnings.push(remainingStep.unknownGroups(to, error));
+    }
+  }
+
   /** Step 1. @returns the groups that need start offsets */
   private async prepare(master: BrokerLocation, to: Destination, perm: number): Promise<string[]> {
     const readers = await this.newReaders(master, to, perm).catch((error: unknown) => {

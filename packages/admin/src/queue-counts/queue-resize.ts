@@ -1,13 +1,11 @@
 import { BatonError, textOf } from '@batonmq/host';
-import { Requests, type TopicConfig } from '@batonmq/protocol';
+import type { TopicConfig } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
-import type { AdminRpc } from '../admin-rpc';
-import { routedBrokers, type BrokerLocation } from '../cluster';
+import type { BrokerLocation } from '../cluster';
 import { mapLimited } from '../concurrency';
 import { shortList } from '../doctor/short-list';
-import type { FindGroup } from '../expansion/topic-readers';
+import type { TopicExpansion } from '../expansion/topic-expansion';
 import { addsUnreadQueues, type QueueCounts } from './queue-counts';
-import { unreadMessagesIn, type RemovedQueues } from './unread-messages';
 
 /** The new queue counts of a topic at one master. */
 export interface QueueChange {
@@ -24,123 +22,68 @@ export interface ResizeOptions {
   readonly howToAllow: string;
 }
 
-interface Shrink extends RemovedQueues {
-  /** The sum of the queues' end offsets before the unread messages were counted. */
-  readonly endSum: number;
-}
-
-const STEPS =
-  'to remove queues, first lower only the write queues, wait until the consumers have caught up, and then lower the read queues';
+const removesQueues = ({ before, after }: QueueChange): boolean => after.readQueueNums < (before?.readQueueNums ?? 0);
 
 /**
- * Keeps one change of queue counts from hiding messages: consumers read only the first `readQueueNums` queues. Call
- * `check` before any master is changed, and `verify` for each master after its change.
+ * One change of queue counts. A BatonMQ broker keeps removed queues readable for as long as they are needed, so this
+ * only refuses write queues that nobody reads, and removals at brokers that would hide messages.
  * @internal
  */
 export class QueueResize {
-  /** What the change hides, if that is allowed. */
+  /** What the change may hide, if that is allowed. */
   readonly warnings: string[] = [];
-  /** After `check`: how many messages the removed queues would hide at most; NaN if that is unknown. */
-  hiddenLimit = 0;
-  private readonly shrinks: Shrink[] = [];
-  private readonly finders = new Map<string, ReturnType<AdminApis['groups']['configFinder']>>();
 
   constructor(
     private readonly admin: AdminApis,
-    private readonly rpc: AdminRpc,
+    private readonly expansion: TopicExpansion,
     private readonly options: ResizeOptions,
   ) {}
 
-  /** @throws BatonError HIDES_MESSAGES */
-  async check(changes: readonly QueueChange[]): Promise<void> {
+  /** Call it before any master is changed. @throws BatonError HIDES_MESSAGES */
+  async prepare(changes: readonly QueueChange[]): Promise<void> {
+    const { expansion, options } = this;
     const problems = (await mapLimited(changes, (change) => this.problemsOf(change))).flat();
-    if (this.options.allowsUnread) {
-      for (const problem of problems) this.warnings.push(problem);
-    } else if (problems.length > 0) {
+    if (problems.length > 0 && !options.allowsUnread) {
       throw new BatonError('HIDES_MESSAGES', `nothing was changed, because ${shortList(problems)}`, {
-        hint: `keep at least as many read queues as write queues; ${STEPS}; to accept unread messages, ${this.options.howToAllow}`,
+        hint: `keep at least as many read queues as write queues; to accept unread messages, ${options.howToAllow}`,
       });
     }
+    // A broker cannot know a stopped group that has so far read only at other replica groups.
+    const removals = options.allowsUnread ? [] : changes.filter(removesQueues);
+    await mapLimited(removals, ({ master, before }) => expansion.startReaders(master, before as TopicConfig));
+    for (const warning of [...problems, ...expansion.warnings]) this.warnings.push(warning);
   }
 
-  /**
-   * Restores the read queues of each topic whose removed queues got messages since `check`. The lower write count
-   * stays, so that those queues can drain. A broker rejects sends to removed queues, so none can arrive later.
-   * @throws BatonError HIDES_MESSAGES
-   */
-  async verify({ address }: BrokerLocation): Promise<void> {
-    if (this.options.allowsUnread) return;
-    const shrinks = this.shrinks.filter((one) => one.address === address);
-    const problems = (await mapLimited(shrinks, (shrink) => this.restoreIfWritten(shrink))).flat();
-    if (problems.length === 0) return;
-    throw new BatonError('HIDES_MESSAGES', shortList(problems), {
-      hint: 'give the producers a minute to notice the write queues, let the consumers catch up, and repeat the change',
-    });
-  }
-
-  private async problemsOf({ master, before, after }: QueueChange): Promise<string[]> {
+  private async problemsOf(change: QueueChange): Promise<string[]> {
+    const { master, before, after } = change;
     const { topicName: topic, readQueueNums, writeQueueNums } = after;
     const where = `${topic} at ${master.address}`;
-    const problems: string[] = [];
     if (addsUnreadQueues(before, after)) {
-      const counts = `${writeQueueNums - readQueueNums} of the ${writeQueueNums} write queues`;
-      problems.push(`no consumer would read ${counts} of ${where}`);
+      return [`no consumer would read ${writeQueueNums - readQueueNums} of the ${writeQueueNums} write queues of ${where}`];
     }
-    if (before === undefined || readQueueNums >= before.readQueueNums) return problems;
-
-    const removed = { address: master.address, config: before, firstId: readQueueNums };
-    const queues = `the removed read queues of ${where}`;
-    try {
-      this.shrinks.push({ ...removed, endSum: await this.endSumOf(removed) });
-      const unread = await unreadMessagesIn(this.admin, this.findGroup, await this.holdersOf(master, topic), removed);
-      this.hiddenLimit += unread.limit;
-      if (unread.descriptions.length > 0) problems.push(`${queues} would hide ${shortList(unread.descriptions)}`);
-    } catch (error) {
-      this.hiddenLimit = NaN;
-      problems.push(`${queues} may have unread messages, which could not be counted: ${textOf(error)}`);
-    }
-    return problems;
-  }
-
-  private async restoreIfWritten(shrink: Shrink): Promise<string[]> {
-    const { address, config } = shrink;
-    const { topicName: topic, readQueueNums } = config;
-    const queues = `the removed read queues of ${topic} at ${address}`;
-    const problem = await this.endSumOf(shrink).then(
-      (sum) => (sum > shrink.endSum ? `${queues} got new messages meanwhile (${sum - shrink.endSum})` : undefined),
-      (error: unknown) => `${queues} could not be checked again: ${textOf(error)}`,
+    if (!removesQueues(change)) return [];
+    const risk = await this.riskOfRemoval(change).catch(
+      (error: unknown) => `messages that could not be counted (${textOf(error)})`,
     );
-    if (problem === undefined) return [];
-
-    try {
-      const current = await this.admin.topics.config(address, topic);
-      await this.admin.topics.save(address, { ...current, attributes: undefined, readQueueNums });
-      return [`${problem}, so it has ${readQueueNums} read queues again`];
-    } catch (error) {
-      return [`${problem}; raise its read queues to ${readQueueNums} again, which has failed: ${textOf(error)}`];
-    }
+    return risk === undefined ? [] : [`the removed read queues of ${where} may hide ${risk}`];
   }
 
-  /** Asks for each queue, because a topic's status leaves out the queues that it no longer has. */
-  private async endSumOf({ address, config, firstId }: RemovedQueues): Promise<number> {
-    const { topicName: topic, readQueueNums } = config;
-    const queueIds = Array.from({ length: readQueueNums - firstId }, (_, index) => firstId + index);
-    const ends = await mapLimited(queueIds, async (queueId) => {
-      const request = Requests.GetMaxOffset.request({ topic, queueId });
-      const response = await this.rpc.invoke(address, `the offset in ${topic}`, request);
-      return Requests.GetMaxOffset.response.header.of(response).offset;
-    });
-    return ends.reduce((sum, end) => sum + end, 0);
-  }
+  /** Undefined if the removed queues can hide nothing. */
+  private async riskOfRemoval({ master: { address }, after }: QueueChange): Promise<string | undefined> {
+    const { topics } = this.admin;
+    const { drainsQueues, movesDelayed } = await topics.resizeFactsAt(address, after.topicName);
+    if (drainsQueues === true && !this.options.allowsUnread) return undefined;
 
-  /** The topic's brokers in the master's cluster. A master that was selected by its address may be in no route. */
-  private async holdersOf(master: BrokerLocation, topic: string): Promise<BrokerLocation[]> {
-    const routed = await routedBrokers(this.rpc, topic);
-    return [...routed.filter(({ cluster }) => cluster === master.cluster), master];
-  }
+    const { queues } = await topics.statusAt(address, after.topicName);
+    const stored = queues
+      .filter(({ queueId }) => queueId >= after.readQueueNums)
+      .reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0);
+    const why = drainsQueues === true ? '' : ', because that broker does not wait for their consumers';
+    if (stored > 0) return `up to ${stored} stored ${stored === 1 ? 'message' : 'messages'}${why}`;
+    if (movesDelayed === true) return undefined;
 
-  private readonly findGroup: FindGroup = (address, group) => {
-    const find = this.finders.getOrInsertComputed(address, () => this.admin.groups.configFinder(address));
-    return find(group);
-  };
+    // RocketMQ delivers each to the queue for which it was sent.
+    const { count, isComplete } = await topics.delayedAt(address, after.topicName);
+    return count > 0 || !isComplete ? 'delayed messages' : undefined;
+  }
 }

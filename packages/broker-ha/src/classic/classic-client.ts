@@ -37,6 +37,7 @@ export class ClassicClient {
     private readonly options: ClassicClientOptions,
     private readonly log: ReplicaLog,
     private readonly securityFor: (haAddress: string) => Promise<LinkSecurity>,
+    private readonly startsOver: (haAddress: string) => Promise<boolean>,
   ) {
     this.rate = new Rate(host.clock);
     this.pause = new InterruptibleSleep(host.timers);
@@ -91,6 +92,7 @@ export class ClassicClient {
         hint: 'wait for the master to register with a name server, or set haMasterAddress',
       });
     }
+    if (await this.startsOver(address)) return;
     await this.log.truncateIncompleteTail();
     const security = await this.securityFor(address);
     const connection = await connectToMaster(this.host.network, target, security);

@@ -11,6 +11,8 @@ import { HaError } from '../errors';
 import type { HaOptions, RoleListener } from '../options';
 import type { ReplicaGroup, ReplicationState } from '../replica-group';
 import type { ReplicaLog } from '../replica-log';
+import { mayTakeFileSize, takeFileSize } from '../replication/master-file-size';
+import { fetchHaInfo } from '../replication/master-queries';
 import { PlaintextPolicy } from '../replication/plaintext-policy';
 import { runtimeInfoBody } from '../reports';
 import type { Acceptance } from '../role/mastership';
@@ -99,6 +101,7 @@ export class ClassicReplication implements ReplicaGroup {
     this.plaintextPolicy = new PlaintextPolicy(host.network, remoting);
     this.client = new ClassicClient(host, options, log, (ha) =>
       this.plaintextPolicy.securityForClassic(ha, this.masterAddress),
+      (ha) => this.takesFileSize(remoting, ha),
     );
   }
 
@@ -231,8 +234,17 @@ export class ClassicReplication implements ReplicaGroup {
       return { code: ResponseCode.SUCCESS, header: Requests.ExchangeBrokerHaInfo.header.encode({ haTls: true }) };
     }
     const { haServerAddr: masterHaAddress, brokerAddr: masterAddress } = this.options;
-    const header = { masterHaAddress, masterAddress, masterFlushOffset: this.log.maxOffset(), haTls: true };
+    const header = { masterHaAddress, masterAddress, masterFlushOffset: this.log.maxOffset(), commitLogFileSize: this.log.fileSize, haTls: true };
     return { code: ResponseCode.SUCCESS, header: Requests.ExchangeBrokerHaInfo.header.encode(header) };
+  }
+
+  /** @returns whether this slave starts over with its master's size of log files @throws RemotingError */
+  private async takesFileSize(remoting: Pick<RemotingClient, 'invoke'>, haAddress: string): Promise<boolean> {
+    if (!mayTakeFileSize(this.log, this.listener)) return false;
+    // With `haMasterAddress`, no name server may have named the master yet. Its port is usually the one before.
+    const address = this.masterAddress || haAddress.replace(/\d+$/, (port) => String(Number(port) - 1));
+    const master = await fetchHaInfo(remoting, address);
+    return !this.stopped && takeFileSize(this.log, this.listener, master);
   }
 
   epochCache(): undefined {

@@ -47,6 +47,9 @@ interface TransferPorts {
   isComplete(uncopiedBytes: number): boolean;
   /** See `RoleListener.startOver`. */
   startOver(): void;
+  /** See `master-file-size.ts`. */
+  mayTakeFileSize?(): boolean;
+  takeFileSize?(master: HaInfo | undefined): boolean;
   /** The log now has all that the master had when this connection began. */
   onCaughtUp(): void;
 }
@@ -210,9 +213,14 @@ export class HaClient {
   /** Connects to the master, and copies its log until the connection or `scope` ends. */
   private async replicate(scope: Scope): Promise<void> {
     const master = this.master as Master;
-    const info = await this.ports.fetchHaInfo(master.address).catch(() => undefined);
+    const mayTakeFileSize = this.ports.mayTakeFileSize?.() === true;
+    const info = await this.ports.fetchHaInfo(master.address).catch((error: unknown): undefined => {
+      // A guess could leave this replica with files of the wrong size.
+      if (mayTakeFileSize) throw error;
+    });
     scope.throwIfEnded();
     const target = this.chooseHaAddress(master, info);
+    if (mayTakeFileSize && this.ports.takeFileSize?.(info) === true) return;
     requireSameSettings(info, this.log.fileSize, this.options.sharedSettings);
 
     const security = await this.ports.securityFor(this.haAddress, master.address);

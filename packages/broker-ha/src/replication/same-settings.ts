@@ -10,7 +10,7 @@ export function requireSameSettings(master: HaInfo | undefined, fileSize: number
   if (masterFileSize !== undefined && masterFileSize !== fileSize) {
     const found = `mappedFileSizeCommitLog is ${fileSize}, but ${masterFileSize} on the master`;
     throw new HaError('HA_SETTINGS_DIFFER', found, {
-      hint: "use the master's value; if this store has log files of the other size, move its directory aside",
+      hint: "use the master's value, or unset the key; if this store has log files of the other size, move its directory aside",
     });
   }
   if (masterSettings !== undefined && masterSettings !== sharedSettings) {

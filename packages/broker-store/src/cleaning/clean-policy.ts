@@ -1,57 +1,44 @@
-import type { DiskUsage } from '@batonmq/host';
+import { Fullness } from './fullness';
 
-export interface DiskLimits {
-  readonly diskMaxUsedSpaceRatio: number;
-  readonly diskSpaceCleanForciblyRatio: number;
-  readonly diskSpaceWarningLevelRatio: number;
+const DEFAULT_RESERVED_HOURS = 72;
+
+/** After how many hours a file expires. */
+export const reservedHoursOf = (options: { readonly fileReservedTime?: number | undefined }): number =>
+  options.fileReservedTime ?? DEFAULT_RESERVED_HOURS;
+
+/** Which unexpired files a filling disk deletes. */
+export type CleaningMode = 'never' | 'unowed' | 'forced';
+
+export function cleaningModeOf(options: { readonly cleanFileForciblyEnable?: boolean | undefined }): CleaningMode {
+  if (options.cleanFileForciblyEnable === undefined) return 'unowed';
+  return options.cleanFileForciblyEnable ? 'forced' : 'never';
 }
+
+/** A file is `expired` by a `fileReservedTime` that is set, and only `old` by the default. */
+export type FileAge = 'young' | 'old' | 'expired';
 
 /**
- * Disk usage as `df` computes it: reserved blocks count as neither used nor available.
- * @returns a fraction from 0 to 1, rounded up to a whole percent; -1 if unknown
- * @source UtilAll.getDiskPartitionSpaceUsedPercent
+ * What happens to the oldest log file. Retention holds apply in addition.
+ * - `if-unneeded`: it is deleted unless any reader needs a message in it
+ * - `if-unowed`: likewise, but a reader that is not owed its messages, such as an absent one, loses them
+ * - `for-space`: it is deleted, and its readers' losses are reported
  */
-export function usedRatio({ usedBytes, availableBytes }: Pick<DiskUsage, 'usedBytes' | 'availableBytes'>): number {
-  const ours = usedBytes + availableBytes;
-  return ours <= 0 ? -1 : Math.ceil((100 * usedBytes) / ours) / 100;
-}
+export type Verdict = 'keep' | 'if-unneeded' | 'if-unowed' | 'for-space' | 'delete';
 
-/** The usage that is compared with the limits: 0 while `sufficientBytes` are free, unless that is 0 itself. */
-export function effectiveRatio(usage: DiskUsage, sufficientBytes: number): number {
-  return sufficientBytes > 0 && usage.availableBytes >= sufficientBytes ? 0 : usedRatio(usage);
-}
+/** The first row that applies decides. Without one, the file is kept. */
+const RULES: readonly (readonly [FileAge, CleaningMode | 'any', atLeast: Fullness, Verdict])[] = [
+  ['expired', 'any', Fullness.ROOMY, 'delete'],
+  ['old', 'forced', Fullness.SHORT, 'for-space'],
+  ['old', 'any', Fullness.NEEDED, 'for-space'],
+  ['old', 'any', Fullness.ROOMY, 'if-unneeded'],
+  ['young', 'forced', Fullness.SHORT, 'delete'],
+  ['young', 'unowed', Fullness.NEARLY_FULL, 'if-unowed'],
+  ['young', 'unowed', Fullness.SHORT, 'if-unneeded'],
+];
 
-export interface CleanDecision {
-  /** Writes are rejected. Keeps its previous value between the forced-cleaning and warning thresholds. */
-  readonly diskFull: boolean;
-  /** Writes are rejected, or would be with one more percent of usage. Holds with `yieldsToFullDisk` give way. */
-  readonly nearlyFull: boolean;
-  /** Delete the oldest files regardless of their age. */
-  readonly immediately: boolean;
-  /** Delete expired files without waiting for `deleteWhen`. */
-  readonly atAnyHour: boolean;
-}
-
-/** Maps disk usage (a fraction) to a cleaning decision. @source CleanCommitLogService.isSpaceToDelete */
-export function decideByUse(ratio: number, limits: DiskLimits, diskFull: boolean): CleanDecision {
-  const percent = ratio * 100;
-  const above = (limit: number): boolean => percent > limit + 1e-9;
-  const isFull = above(limits.diskSpaceWarningLevelRatio);
-  const immediately = isFull || above(limits.diskSpaceCleanForciblyRatio);
-  return {
-    diskFull: isFull || (diskFull && immediately),
-    nearlyFull: immediately && (diskFull || above(limits.diskSpaceWarningLevelRatio - 1)),
-    immediately,
-    atAnyHour: ratio < 0 || above(limits.diskMaxUsedSpaceRatio),
-  };
-}
-
-/** Above this usage, only the records that free space are written, so that they do not fail for the lack of it. */
-const RESERVE_LIMIT_PERCENT = 98;
-
-/** Whether a disk that rejects new messages is too full even for the records that consuming causes. */
-export function isReserveUsedUp(ratio: number, { diskSpaceWarningLevelRatio }: DiskLimits): boolean {
-  return Math.round(ratio * 100) > Math.max(RESERVE_LIMIT_PERCENT, diskSpaceWarningLevelRatio);
+export function verdictOf(age: FileAge, mode: CleaningMode, fullness: Fullness): Verdict {
+  const rule = RULES.find((row) => row[0] === age && [mode, 'any'].includes(row[1]) && fullness >= row[2]);
+  return rule?.[3] ?? 'keep';
 }
 
 /** Whether `deleteWhen` (for example `04;16`) lists this local hour. */

@@ -8,11 +8,12 @@ import { logDirectories, type ResolvedOptions } from '../options';
 import type { BatchQueue } from '../queue/batch-queue';
 import type { ConsumeQueue } from '../queue/consume-queue';
 import type { QueueTable } from '../queue/queue-table';
-import { type CleanDecision, decideByUse, effectiveRatio, isDeleteHour, isReserveUsedUp } from './clean-policy';
+import { cleaningModeOf, isDeleteHour, reservedHoursOf, verdictOf, type CleaningMode, type FileAge } from './clean-policy';
 import { nextDiscarded } from './discarded-files';
 import { DiskGauge } from './disk-gauge';
 import { ExpiryClock } from './expiry-clock';
-import type { OwedLog } from './owed-log';
+import { Fullness, fullnessOf } from './fullness';
+import { UNKNOWN_NEEDS, type NeededLog, type OwedLog } from './owed-log';
 import { RetentionHolds, type RetentionHold } from './retention-holds';
 import { findUnexpiredStart, storeTimeAt } from './unexpired-start';
 
@@ -27,6 +28,9 @@ const USUAL_DIFFERENCE_FILES = 2;
 const CATCH_UP_PAUSE_MS = 10_000;
 
 export const STOPPED = 'the store is not running';
+const STILL_OWED = 'it has messages that may be unread; they expire only if fileReservedTime is set';
+
+const atLeast = (fullness: Fullness, least: Fullness): Fullness => (fullness > least ? fullness : least);
 
 /** The store keeps running while a pass waits for the disk, so the pass asks again after each wait. */
 export interface CleaningPorts {
@@ -50,6 +54,8 @@ export interface CleaningResult {
   readonly obstacle?: string | undefined;
 }
 
+type FoundNeeds = NeededLog & { readonly hasMoved: boolean };
+
 /**
  * Enforces retention by age and disk usage. Deletes commit log files first, then the queue and index files that refer
  * to them.
@@ -66,7 +72,7 @@ export class Cleaner {
   unexpiredFilesDeleted = 0;
   /** Awaited once by a pass that is about to delete unexpired files, whether or not they are consumed. */
   beforeForcedDeletion: (() => Promise<void>) | undefined;
-  /** Without it, every unexpired record counts as owed. */
+  /** Without it, every unexpired record counts as owed, and no expired one. */
   owed: OwedLog | undefined;
   readonly holds: RetentionHolds;
   readonly expiryClock: ExpiryClock;
@@ -108,15 +114,21 @@ export class Cleaner {
     return Math.max(this.expiredBelow, this.log.min);
   }
 
-  /** Whether writes are rejected or are about to be, and whether the disk is above `diskMaxUsedSpaceRatio`. */
-  space(): { readonly isFull: boolean; readonly isLow: boolean } {
-    const { diskFull, atAnyHour, immediately } = this.decideBy(this.gauge.recent());
-    return { isFull: diskFull || this.diskFull, isLow: atAnyHour || immediately };
+  /** Where the first file begins that is unexpired, or that is kept because it has an owed message. */
+  get keptStart(): number {
+    const owedFrom = this.keepsOwed ? (this.owed?.owedFrom ?? 0) : Infinity;
+    if (owedFrom >= this.unexpiredStart) return this.unexpiredStart;
+    return Math.max(this.log.series.startOf(owedFrom), this.log.min);
+  }
+
+  /** Up to a second old. It is `FULL` for as long as writes are rejected. */
+  get fullness(): Fullness {
+    return atLeast(this.gauge.recent(), this.diskFull ? Fullness.FULL : Fullness.ROOMY);
   }
 
   /** Whether the disk is too full even for the records that consuming causes. */
   isReserveUsedUp(): boolean {
-    return this.diskFull && isReserveUsedUp(this.gauge.recent(), this.options);
+    return this.diskFull && this.gauge.recent() === Fullness.EXHAUSTED;
   }
 
   /**
@@ -125,31 +137,34 @@ export class Cleaner {
    */
   isPassUrgent(): boolean {
     const { options, host } = this;
-    if (options.cleanFileForciblyEnable !== undefined) return false;
-    const { diskFull, immediately } = this.decideBy(this.gauge.effective());
+    if (this.mode !== 'unowed') return false;
+    const fullness = this.gauge.fullness();
+    const isFull = fullness >= Fullness.FULL;
     const mayFindMore = host.clock.monotonicMs() - this.stuckSinceMs >= options.cleanResourceInterval;
-    return diskFull !== this.diskFull || (immediately && mayFindMore && this.removing === undefined);
+    return isFull !== this.diskFull || (fullness >= Fullness.SHORT && mayFindMore && this.removing === undefined);
   }
 
-  /** Like `space().isLow`, but measured now. */
+  /** Call when a pass that has found nothing to delete might now find more. */
+  retrySoon(): void {
+    this.stuckSinceMs = -Infinity;
+  }
+
+  /** Whether the disk is above `diskMaxUsedSpaceRatio` now. */
   needsSpace(): boolean {
-    const { atAnyHour, immediately } = this.decide();
-    return atAnyHour || immediately;
+    return this.measure() >= Fullness.LOW;
   }
 
   /** See `MessageStore.findMissingFiles`. */
   async findMissingFiles(logStart: number): Promise<number | undefined> {
     const { log, options, reads } = this;
     if (log.min < 0 || logStart <= log.min) return undefined;
-    const expiryMs = this.expiryClock.nowMs() - options.fileReservedTime * HOUR_MS;
+    const expiryMs = this.expiryClock.nowMs() - reservedHoursOf(options) * HOUR_MS;
 
     // The file before the first one would not have expired yet, so this log has lost files too. Unlike the count of
     // deletions, that still shows after a restart.
     const isShortened = log.min > 0 && (await reads.complete(() => storeTimeAt(log, log.min))) > expiryMs;
     // The other replica can be a whole pass ahead. That costs little if one more percent forces the same pass here.
-    const deletesForSpace =
-      options.cleanFileForciblyEnable !== false &&
-      decideByUse(this.gauge.effective() + 0.01, options, false).immediately;
+    const deletesForSpace = this.mode !== 'never' && this.gauge.afterOnePercent() >= Fullness.SHORT;
     const toleratedFiles = Math.max(USUAL_DIFFERENCE_FILES, deletesForSpace ? options.deleteFileBatchMax : 0);
     if (isShortened && logStart - log.min <= toleratedFiles * log.fileSize) return undefined;
 
@@ -170,12 +185,12 @@ export class Cleaner {
   async run(ports: CleaningPorts, cause: CleaningCause): Promise<CleaningResult> {
     while (cause !== 'periodic' && this.removing !== undefined) await this.removing;
     if (this.removing !== undefined || this.isStopped) {
-      this.setDiskFull(this.decide().diskFull);
+      this.setDiskFull(this.measure() >= Fullness.FULL);
       return { deletedFiles: 0, obstacle: this.isStopped ? STOPPED : undefined };
     }
 
     const nowMs = cause === 'operator' ? this.host.clock.wallMs() : this.expiryClock.nowMs();
-    const expiryMs = nowMs - this.options.fileReservedTime * HOUR_MS;
+    const expiryMs = nowMs - reservedHoursOf(this.options) * HOUR_MS;
     const isTime = cause !== 'periodic' || isDeleteHour(this.options.deleteWhen, new Date(nowMs).getHours());
     const isWanted = isTime || this.needsSpace();
     let result: CleaningResult = { deletedFiles: 0 };
@@ -190,9 +205,10 @@ export class Cleaner {
     }
 
     // Writes are rejected only if the deletions have not made room.
-    this.setDiskFull(this.decide().diskFull);
-    this.stuckSinceMs =
-      result.deletedFiles > 0 || !this.decide().immediately ? -Infinity : this.host.clock.monotonicMs();
+    const fullness = this.measure();
+    this.setDiskFull(fullness >= Fullness.FULL);
+    const isStuck = result.deletedFiles === 0 && fullness >= Fullness.SHORT;
+    this.stuckSinceMs = isStuck ? this.host.clock.monotonicMs() : -Infinity;
     this.durableMin = this.log.min;
     await this.dependents.run();
     await this.updateUnexpiredStart(expiryMs);
@@ -213,18 +229,24 @@ export class Cleaner {
     this.emptyBelow = offset;
   }
 
-  private decide(): CleanDecision {
-    this.usedRatio = this.gauge.used();
-    return this.decideBy(this.gauge.effective());
+  private get mode(): CleaningMode {
+    return cleaningModeOf(this.options);
+  }
+
+  /** Whether owed messages outlive the default retention. */
+  private get keepsOwed(): boolean {
+    return this.options.fileReservedTime === undefined && this.owed !== undefined;
   }
 
   /**
    * RocketMQ accepts writes again only below `diskSpaceCleanForciblyRatio`. That never happens if other programs keep
    * the disk above it, so by default the limit for rejecting applies in both directions.
    */
-  private decideBy(ratio: number): CleanDecision {
-    const { options, diskFull } = this;
-    return decideByUse(ratio, options, diskFull && options.cleanFileForciblyEnable !== undefined);
+  private measure(): Fullness {
+    this.usedRatio = this.gauge.used();
+    const fullness = this.gauge.fullness();
+    const staysFull = this.diskFull && this.mode !== 'unowed' && fullness >= Fullness.NEEDED;
+    return staysFull ? atLeast(fullness, Fullness.FULL) : fullness;
   }
 
   private async updateUnexpiredStart(expiryMs: number): Promise<void> {
@@ -249,15 +271,14 @@ export class Cleaner {
   private async removeBackups(nowMs: number): Promise<void> {
     const { options } = this;
     const { files, log } = this.host;
-    const expiryMs = nowMs - Math.max(MIN_BACKUP_HOURS, options.fileReservedTime) * HOUR_MS;
+    const expiryMs = nowMs - Math.max(MIN_BACKUP_HOURS, reservedHoursOf(options)) * HOUR_MS;
     try {
       for (const directory of [
         ...logDirectories(options.storePathCommitLog),
         `${options.storePathRootDir}/compaction`,
       ]) {
-        const ratio = (): number => effectiveRatio(files.diskUsage(directory), options.diskSpaceSufficientBytes);
         const isDue = (madeMs: number): boolean =>
-          madeMs <= expiryMs || this.log.isOutOfSpace || decideByUse(ratio(), options, false).immediately;
+          madeMs <= expiryMs || this.log.isOutOfSpace || fullnessOf(files.diskUsage(directory), options) >= Fullness.SHORT;
         const next = (): string | undefined => (this.isStopped ? undefined : nextDiscarded(files, directory, isDue));
         for (let path = next(); path !== undefined; path = next()) {
           files.removeTree(path);
@@ -272,42 +293,64 @@ export class Cleaner {
 
   /** Deletes files oldest first, stopping at the first one to retain. The newest file is always retained. */
   private async removeLogFiles(ports: CleaningPorts, expiryMs: number, cause: CleaningCause): Promise<CleaningResult> {
-    const { log, options } = this;
-    const deletesEarly = options.cleanFileForciblyEnable !== false && this.decide().immediately;
-    const isForced = deletesEarly && options.cleanFileForciblyEnable === true;
+    const { log, options, mode } = this;
+    const isForced = mode === 'forced' && this.measure() >= Fullness.SHORT;
     const { masterStart, lastMs } = this.catchUp;
     const hasJustCopied = this.host.clock.monotonicMs() - lastMs < CATCH_UP_PAUSE_MS;
     const isCatchingUp = cause === 'copy' || (cause === 'periodic' && hasJustCopied);
     let deletedFiles = 0;
-    /** Unexpired files may be deleted below this offset. Undefined until the first of them is reached. */
-    let earlyEnd: number | undefined;
+    /** A pass that has begun to delete early completes its batch, although the first files may have made room. */
+    let isEarly = false;
+    let hasWarned = false;
+    let needs: FoundNeeds | undefined;
     try {
       while (log.series.starts.length > 1) {
         if (this.isStopped) return { deletedFiles, obstacle: STOPPED };
+        const end = log.min + log.fileSize;
         const hasContent = log.min >= this.emptyBelow;
-        const isUnexpired = hasContent && this.oldestFileMs() > expiryMs;
-        if (isUnexpired && !deletesEarly) break;
-        if (deletedFiles >= options.deleteFileBatchMax && (isUnexpired || cause === 'periodic')) break;
-        const isKeptForNow = isCatchingUp && hasContent && (isUnexpired || log.min >= masterStart);
-        if (isKeptForNow && !this.decide().immediately) break;
-        if (hasContent && log.min + log.fileSize > ports.neededFrom()) {
+        const age = hasContent ? this.ageOfOldest(expiryMs) : 'expired';
+        const isYoung = age === 'young';
+        const fullness = this.measure();
+        const isShort = isEarly || fullness >= Fullness.SHORT;
+        const verdict = verdictOf(age, mode, isShort ? atLeast(fullness, Fullness.SHORT) : fullness);
+        if (verdict === 'keep') break;
+        if (deletedFiles >= options.deleteFileBatchMax && (isYoung || cause === 'periodic')) break;
+        const isKeptForNow = isCatchingUp && hasContent && (isYoung || log.min >= masterStart);
+        if (isKeptForNow && fullness < Fullness.SHORT) break;
+        if (hasContent && end > ports.neededFrom()) {
           return { deletedFiles, obstacle: 'its messages are not in synced consume queues yet' };
         }
 
-        if (isUnexpired && earlyEnd === undefined) {
-          earlyEnd = await this.prepareEarlyDeletion(isForced, options.deleteFileBatchMax - deletedFiles);
+        // Each of these two steps waits, so the file is judged again afterwards.
+        if (isYoung && verdict === 'delete' && !hasWarned) {
+          hasWarned = true;
+          await this.beforeForcedDeletion?.();
           continue;
         }
-        if (isUnexpired && log.min + log.fileSize > (earlyEnd ?? 0)) break;
+        const mayStillMove = mode === 'unowed' && isShort && needs?.hasMoved !== true;
+        if (verdict === 'if-unneeded' || verdict === 'if-unowed') {
+          if (needs === undefined || mayStillMove) {
+            needs = await this.findNeeds(mayStillMove ? Math.max(1, options.deleteFileBatchMax - deletedFiles) : 0);
+            continue;
+          }
+          const keptFrom = verdict === 'if-unneeded' ? needs.neededFrom : needs.owedFrom;
+          if (end > keptFrom) return isYoung ? { deletedFiles } : { deletedFiles, obstacle: STILL_OWED };
+        }
 
-        const obstacle = await this.removeUnlessHeld(ports, isUnexpired, isForced);
-        if (obstacle !== undefined && deletesEarly && !isForced && earlyEnd === undefined) {
+        const mayLose = verdict !== 'delete' && end > (needs?.neededFrom ?? 0);
+        const reportLoss = mayLose ? await this.owed?.beforeLoss(end) : undefined;
+        const obstacle = await this.removeUnlessHeld(ports, isYoung, isForced || (isYoung && verdict === 'delete'));
+        if (obstacle !== undefined && mayStillMove) {
           // What holds an expired file can perhaps be appended again.
-          earlyEnd = await this.prepareEarlyDeletion(false, options.deleteFileBatchMax);
+          needs = await this.findNeeds(options.deleteFileBatchMax);
           continue;
         }
         // An unexpired file is due only if its deletion is forced.
-        if (obstacle !== undefined) return isUnexpired && !isForced ? { deletedFiles } : { deletedFiles, obstacle };
+        if (obstacle !== undefined) return isYoung && verdict !== 'delete' ? { deletedFiles } : { deletedFiles, obstacle };
+
+        reportLoss?.();
+        if (mayLose) needs = undefined;
+        isEarly ||= isYoung;
         deletedFiles++;
       }
       return { deletedFiles };
@@ -317,18 +360,17 @@ export class Cleaner {
     }
   }
 
-  /** @returns the offset below which unexpired files may be deleted now */
-  private async prepareEarlyDeletion(isForced: boolean, maxFiles: number): Promise<number> {
-    const { log } = this;
-    // The expired files may have made enough room, and then no replica has to give up its role.
-    if (!this.decide().immediately) return 0;
-    if (isForced) {
-      await this.beforeForcedDeletion?.();
-      return this.decide().immediately ? Infinity : 0;
-    }
+  private ageOfOldest(expiryMs: number): FileAge {
+    if (this.oldestFileMs() > expiryMs) return 'young';
+    return this.keepsOwed ? 'old' : 'expired';
+  }
 
-    const wantedOffset = Math.min(log.min + maxFiles * log.fileSize, log.series.starts.at(-1) ?? 0);
-    return (await this.owed?.releaseBelow(wantedOffset)) ?? 0;
+  /** @param wantedFiles out of so many of the oldest files, a few records may be moved first */
+  private async findNeeds(wantedFiles: number): Promise<FoundNeeds> {
+    const { log } = this;
+    const wantedOffset = Math.min(log.min + wantedFiles * log.fileSize, log.series.starts.at(-1) ?? 0);
+    const needs = await this.owed?.releaseBelow(wantedFiles === 0 ? 0 : wantedOffset);
+    return { ...(needs ?? UNKNOWN_NEEDS), hasMoved: wantedFiles > 0 };
   }
 
   /** @returns why the oldest file was kept @throws HostError, StoreError */
@@ -337,13 +379,11 @@ export class Cleaner {
     isUnexpired: boolean,
     wasForced: boolean,
   ): Promise<string | undefined> {
-    const { log, options } = this;
+    const { log } = this;
     const start = log.min;
     const end = start + log.fileSize;
     const path = log.series.path(start);
-    const isForced = (): boolean =>
-      wasForced ||
-      (options.cleanFileForciblyEnable === true && decideByUse(this.gauge.recent(), options, false).immediately);
+    const isForced = (): boolean => wasForced || (this.mode === 'forced' && this.gauge.recent() >= Fullness.SHORT);
 
     const holds = await this.holds.findBelow(end, isForced);
     if (start >= this.emptyBelow && this.isHeld(start, holds, isForced())) {
@@ -434,7 +474,10 @@ export class Cleaner {
   private isHeld(start: number, holds: readonly RetentionHold[], isForced: boolean): boolean {
     if (holds.length === 0) return false;
     const fields = { path: this.log.series.path(start), heldBy: holds.map(({ name }) => name) };
-    if (holds.every((hold) => hold.yieldsToFullDisk && (isForced || hold.isForCopy)) && this.decide().nearlyFull) {
+    const yields = (hold: RetentionHold): boolean =>
+      (hold.yieldsToFullDisk === true && (isForced || hold.isForCopy === true)) ||
+      this.isGivenUp(hold, start + this.log.fileSize);
+    if (holds.every(yields) && this.measure() >= Fullness.NEARLY_FULL) {
       this.heldFilesDeleted++;
       if (holds.every((hold) => hold.isForCopy)) {
         this.host.log.warn(fields, 'disk full; deleting a commit log file that a replica has not copied yet');
@@ -446,6 +489,10 @@ export class Cleaner {
     if (this.reportedHeld !== start) this.host.log.info(fields, 'commit log file is still needed; deletion postponed');
     this.reportedHeld = start;
     return true;
+  }
+
+  private isGivenUp({ name }: RetentionHold, end: number): boolean {
+    return end <= (this.owed?.givenUpBelow(name) ?? 0);
   }
 
   private async removeDependents(): Promise<void> {

@@ -1,12 +1,13 @@
 import type { DiskUsage, Host } from '@batonmq/host';
 import { logDirectories, type ResolvedOptions } from '../options';
-import { effectiveRatio, usedRatio } from './clean-policy';
+import { Fullness, fullnessOf, usedRatio } from './fullness';
 
 const RECENT_MS = 1000;
+const NO_SPACE = { usedBytes: 1, availableBytes: 0 };
 
-/** Measures the usage of a store's volumes, as a fraction; -1 if it is unknown. */
+/** Measures how full a store's volumes are. */
 export class DiskGauge {
-  private last = { ratio: -1, atMs: -Infinity };
+  private last: { fullness: Fullness; atMs: number } = { fullness: Fullness.LOW, atMs: -Infinity };
 
   constructor(
     private readonly host: Pick<Host, 'files' | 'clock'>,
@@ -14,37 +15,46 @@ export class DiskGauge {
     private readonly log: { readonly isOutOfSpace: boolean },
   ) {}
 
-  /** The usage that `df` shows. */
+  /** The usage that `df` shows, as a fraction; -1 if it is unknown. */
   used(): number {
-    return this.measure(usedRatio);
+    return this.measure(usedRatio) ?? -1;
   }
 
-  /** The usage that is compared with the limits; see `effectiveRatio`. A log that cannot grow counts as a full disk. */
-  effective(): number {
-    if (this.log.isOutOfSpace) return 1;
-    const ratio = this.measure((usage) => effectiveRatio(usage, this.options.diskSpaceSufficientBytes));
-    this.last = { ratio, atMs: this.host.clock.monotonicMs() };
-    return ratio;
+  /** A log that cannot grow counts as a full disk. */
+  fullness(): Fullness {
+    if (this.log.isOutOfSpace) return fullnessOf(NO_SPACE, this.options);
+    const fullness = this.measure((usage) => fullnessOf(usage, this.options)) ?? Fullness.LOW;
+    this.last = { fullness, atMs: this.host.clock.monotonicMs() };
+    return fullness;
   }
 
-  /** Like `effective`, but up to a second old, for callers that ask often. */
-  recent(): number {
+  /** Like `fullness`, but up to a second old, for callers that ask often. */
+  recent(): Fullness {
     const isRecent = this.host.clock.monotonicMs() - this.last.atMs < RECENT_MS;
-    return isRecent && !this.log.isOutOfSpace ? this.last.ratio : this.effective();
+    return isRecent && !this.log.isOutOfSpace ? this.last.fullness : this.fullness();
+  }
+
+  /** Like `fullness`, after one more percent of each volume has been used. */
+  afterOnePercent(): Fullness {
+    const fuller = this.measure(({ usedBytes, availableBytes }) => {
+      const bytes = Math.min(availableBytes, Math.floor((usedBytes + availableBytes) / 100));
+      return fullnessOf({ usedBytes: usedBytes + bytes, availableBytes: availableBytes - bytes }, this.options);
+    });
+    return Math.max(fuller ?? Fullness.LOW, this.fullness()) as Fullness;
   }
 
   /**
-   * The higher of two ratios: that of the store's root, and that of the emptiest log directory, because the log can
+   * The higher of two values: that of the store's root, and that of the emptiest log directory, because the log can
    * grow while any directory has space.
    */
-  private measure(ratioOf: (usage: DiskUsage) => number): number {
+  private measure<T extends number>(valueOf: (usage: DiskUsage) => T): T | undefined {
     const { files } = this.host;
-    const useOf = (directory: string): number => ratioOf(files.diskUsage(directory));
+    const of = (directory: string): number => valueOf(files.diskUsage(directory));
     try {
       const logs = logDirectories(this.options.storePathCommitLog).filter((one) => files.stat(one) !== undefined);
-      return Math.max(useOf(this.options.storePathRootDir), logs.length === 0 ? -1 : Math.min(...logs.map(useOf)));
+      return Math.max(of(this.options.storePathRootDir), logs.length === 0 ? -1 : Math.min(...logs.map(of))) as T;
     } catch {
-      return -1;
+      return undefined;
     }
   }
 }

@@ -55,6 +55,11 @@ export class RetentionHolds {
     return () => this.holds.delete(hold);
   }
 
+  /** @internal */
+  all(): RetentionHold[] {
+    return [...this.holds];
+  }
+
   /** Lowest commit log offset that is held for pending work; Infinity if none is. */
   lowestOffset(): number {
     return Math.min(...[...this.holds].filter((hold) => !hold.isForCopy).map((hold) => hold.offset()));

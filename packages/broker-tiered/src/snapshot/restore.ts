@@ -70,7 +70,10 @@ export async function restoreGroup(host: Host, options: RestoreOptions): Promise
   if (config.tieredStorageLevel === 'DISABLE') {
     throw new TieredError('TIERED_RESTORE', 'tiered storage is not enabled in this configuration');
   }
-  const { core } = new Broker(host, config, options.capabilities);
+  const coreWith = (mappedFileSizeCommitLog: number | undefined): BrokerCore =>
+    new Broker(host, { ...config, mappedFileSizeCommitLog }, options.capabilities).core;
+  // Reports a bad configuration before anything is downloaded.
+  coreWith(config.mappedFileSizeCommitLog);
   const paths = storePaths(config);
   const used = [...paths.commitLogs, paths.config].find(
     (path) => host.files.stat(path) && host.files.list(path).length > 0,
@@ -81,20 +84,21 @@ export async function restoreGroup(host: Host, options: RestoreOptions): Promise
   const bucket = new RetryingBucket(host, config, config, options.onRetry);
   await bucket.open(options.openObjectStore);
   try {
-    return await restore(core, bucket, options);
+    return await restore(host, coreWith, bucket, options);
   } finally {
     bucket.close();
   }
 }
 
-async function restore(core: BrokerCore, bucket: Bucket, options: RestoreOptions): Promise<RestoreReport> {
-  const { host, store } = core;
+async function restore(host: Host, coreWith: (fileSize: number) => BrokerCore, bucket: Bucket, options: RestoreOptions): Promise<RestoreReport> {
   const { config } = options;
   const load: LoadSnapshot = async (path) =>
     decodeSnapshot(host, path, await bucket.getFrames(path), config.tieredSnapshotSecret);
   const point = await findRestorePoint(bucket, load, options.history);
   const { history, snapshot, segments, last } = point;
   const { fileSize, takenMs, logEnd } = snapshot.header;
+  const core = coreWith(config.mappedFileSizeCommitLog ?? fileSize);
+  const { store } = core;
   if (fileSize !== store.log.fileSize) {
     throw new TieredError(
       'TIERED_RESTORE',

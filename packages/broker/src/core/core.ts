@@ -2,11 +2,13 @@ import type { Publishers } from '@batonmq/auth';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { coreLifecycle } from './core-lifecycle';
 import { MessageFilters } from './filters/message-filters';
+import { QueueDraining } from './owed/queue-draining';
 import type { PopLookup } from './read/pop-lookup';
 import { addClients } from './steps/clients';
 import { addDerivedState } from './steps/derived-state';
 import { buildFoundation, type FoundationOptions } from './steps/foundation';
 import { addMetadata } from './steps/metadata';
+import { addReaders } from './steps/readers';
 import { addReplication } from './steps/replication';
 import { addReporting, type WithReporting } from './steps/reporting';
 import { addStorage } from './steps/storage';
@@ -33,6 +35,8 @@ export interface BrokerCore extends WithReporting, Lifecycle {
   readonly movers: Map<string, Mover>;
   /** The damaged queues outside the store, for operators. */
   readonly damagedQueues: DamagedQueues;
+  /** Completes the removal of queues. */
+  readonly queueDraining: QueueDraining;
   /** Checks publish permission; undefined if authorization is disabled. */
   publishers: Publishers | undefined;
   /** Tells operators whether a popped message is acknowledged. Set by the pop capability. */
@@ -60,7 +64,8 @@ export function buildCore(host: Host, options: FoundationOptions, expiredLog?: E
   const withWrites = addWrites(withMetadata);
   const withClients = addClients(withWrites);
   const withDerivedState = addDerivedState(withClients);
-  const components = addReporting(withDerivedState);
+  const withReaders = addReaders(withDerivedState);
+  const components = addReporting(withReaders);
 
   return {
     ...components,
@@ -69,6 +74,7 @@ export function buildCore(host: Host, options: FoundationOptions, expiredLog?: E
     pendingTimers: new TimerSources(),
     movers: new Map(),
     damagedQueues: new DamagedQueues(),
+    queueDraining: new QueueDraining(components),
     publishers: undefined,
     popLookup: undefined,
     popRedrive: undefined,

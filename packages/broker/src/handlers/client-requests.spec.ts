@@ -35,7 +35,6 @@ describe('a heartbeat of a consumer', () => {
         host: {} as never,
         popSubscriptions: {} as never,
         symptoms: {} as never,
-        offsets: {} as never,
         limits: { of: () => ({ topics: () => {} }) } as never,
         clients,
         role,

@@ -8,14 +8,12 @@ import { ensureTopic } from '../core/topics/create-topic';
 import type { ClientConnection } from '../core/clients/client-registry';
 import { differingTopics } from '../core/clients/differing-topics';
 import type { ReplicatedLocks } from '../core/locks/replicated-locks';
-import { markBroadcastTopics } from '../core/space/reader-marks';
 
 export type ClientRequestDeps = Pick<
   BrokerCore,
   | 'host'
   | 'clients'
   | 'groups'
-  | 'offsets'
   | 'topics'
   | 'role'
   | 'filters'
@@ -34,11 +32,7 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
   const { clients, tenants, budgets } = deps;
 
   router.handle(Requests.Heartbeat, ({ header: { confirmsChecks }, body, peer, request, reply }) => {
-    const accepts = (consumer: ConsumerData): boolean => {
-      const isAccepted = acceptConsumer(deps, consumer, deps.limits.of(request));
-      if (isAccepted) markBroadcastTopics(deps, consumer);
-      return isAccepted;
-    };
+    const accepts = (consumer: ConsumerData): boolean => acceptConsumer(deps, consumer, deps.limits.of(request));
     const { language, version } = request;
     const reason = heartbeatProblem(body);
     if (reason !== undefined) {

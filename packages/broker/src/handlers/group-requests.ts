@@ -11,7 +11,7 @@ import type { BrokerCore } from '../core/core';
 import { subscriptionGroup, type SubscriptionGroup } from '../core/groups/subscription-groups';
 import { MAX_RETRY_QUEUES } from '../core/topics/topic-config';
 import { ifRoom } from '../core/limits/table-limits';
-import { givenUpMarks } from '../core/space/reader-marks';
+import { givenUpMarks } from '../core/owed/deleted-readers';
 import { fullTableResponse } from '../core/sync/replicated-table';
 import { pageResponse } from '../core/sync/table-pages';
 import { masterOnly } from './topic-requests';

@@ -1,8 +1,8 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { Requests } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type RemotingCommand, type RequestRouter, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../core/core';
-import { isMarkGroup } from '../core/space/mark-groups';
+import { isMarkGroup } from '../core/owed/deleted-readers';
 import type { StartOffset } from '../core/offsets/consumer-offsets';
 import { offsetsSince } from '../core/sync/offset-sync';
 import { PageRequest } from '../core/sync/sync-headers';
@@ -24,6 +24,7 @@ export type OffsetRequestDeps = Pick<
   | 'offsetChanges'
   | 'slaveCommits'
   | 'lostOffsets'
+  | 'groupStarts'
   | 'role'
   | 'limits'
   | 'metadata'
@@ -50,30 +51,49 @@ function startAt({ offsets, offsetChanges }: OffsetRequestDeps, start: StartOffs
   );
 }
 
+/** Holds a response back until the start of its group is safe. */
+function whenStarted(
+  { groupStarts, budgets }: OffsetRequestDeps,
+  request: RemotingCommand,
+  { topic, consumerGroup }: { topic: string; consumerGroup: string },
+  response: Response,
+): Response | Promise<Response> {
+  const safe = groupStarts.whenSafe(topic, consumerGroup);
+  return safe === undefined ? response : budgets.holding(request, () => safe.then(() => response));
+}
+
+/** The client then starts where its `consumeFromWhere` says. */
+function noOffset(deps: OffsetRequestDeps, queue: Omit<StartOffset, 'offset'>): RequestRejected {
+  const { topic, group, queueId } = queue;
+  if (deps.groups.get(group) !== undefined && queueId >= 0 && queueId < (deps.topics.get(topic)?.readQueueNums ?? 0)) {
+    deps.lostOffsets.notFound(topic, group, queueId);
+    deps.groupStarts.leaveToClient(queue);
+    const isFromFirst = deps.clients.consumerGroup(group)?.consumeFromWhere === 'CONSUME_FROM_FIRST_OFFSET';
+    deps.offsets.noteStart({ ...queue, offset: isFromFirst ? 0 : deps.store.maxOffsetInQueue(topic, queueId) });
+  }
+  return new RequestRejected(ResponseCode.QUERY_NOT_FOUND, `the group ${group} has no offset for queue ${queueId} of ${topic}`);
+}
+
 /**
  * Registers the handlers for consumer offsets and queue offsets (broker.md 7).
  * @source ConsumerManageProcessor
  */
 export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDeps): void {
-  const { host, store, queues, topics, groups, offsets, slaveCommits, role } = deps;
+  const { host, store, queues, topics, groups, offsets, slaveCommits, role, groupStarts } = deps;
 
-  router.handle(Requests.QueryConsumerOffset, ({ header }) => {
-    const { consumerGroup, topic, queueId, setZeroIfNotFound } = header;
-    const known = offsets.query(topic, consumerGroup, queueId);
-    if (known !== undefined) return offsetResponse(known);
-    // A queue whose first message is still in memory is consumed from 0, regardless of consumeFromWhere.
-    const isYoung = (): boolean => store.minOffsetInQueue(topic, queueId) <= 0 && !store.isCold(topic, queueId, 0);
-    if (setZeroIfNotFound !== false && isYoung()) return offsetResponse(0);
-    if (groups.get(consumerGroup) !== undefined && queueId >= 0 && queueId < (topics.get(topic)?.readQueueNums ?? 0)) {
-      deps.lostOffsets.notFound(topic, consumerGroup, queueId);
-      const isFromFirst = deps.clients.consumerGroup(consumerGroup)?.consumeFromWhere === 'CONSUME_FROM_FIRST_OFFSET';
-      const offset = isFromFirst ? 0 : store.maxOffsetInQueue(topic, queueId);
-      offsets.noteStart({ topic, group: consumerGroup, queueId, offset });
-    }
-    throw new RequestRejected(
-      ResponseCode.QUERY_NOT_FOUND,
-      `the group ${consumerGroup} has no offset for queue ${queueId} of ${topic}`,
-    );
+  router.handle(Requests.QueryConsumerOffset, ({ header, request }) => {
+    const { consumerGroup: group, topic, queueId, setZeroIfNotFound } = header;
+    const known = offsets.query(topic, group, queueId);
+    if (known !== undefined) return whenStarted(deps, request, header, offsetResponse(known));
+
+    const queue = { topic, group, queueId };
+    if (setZeroIfNotFound === false) throw noOffset(deps, queue);
+    const charges = deps.limits.of(request);
+    return deps.budgets.holding(request, async () => {
+      const start = await groupStarts.decide(queue, charges);
+      if (start === undefined) throw noOffset(deps, queue);
+      return offsetResponse(start);
+    });
   });
 
   router.handle(Requests.UpdateConsumerOffset, ({ header, request }) => {
@@ -114,9 +134,10 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
 
     charges.offset(topic, consumerGroup, queueId);
     if (header.isStart) return startAt(deps, { topic, group: consumerGroup, queueId, offset: commitOffset });
+    groupStarts.noteOffset(topic, consumerGroup, queueId, commitOffset, () => charges);
     slaveCommits.record(topic, consumerGroup, queueId, commitOffset);
     offsets.commit(topic, consumerGroup, queueId, commitOffset);
-    return { code: ResponseCode.SUCCESS };
+    return whenStarted(deps, request, header, { code: ResponseCode.SUCCESS });
   });
 
   router.handle(Requests.SearchOffsetByTimestamp, async ({ header, request, peer }) => {

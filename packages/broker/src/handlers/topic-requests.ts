@@ -38,6 +38,8 @@ export type TopicRequestDeps = Pick<
   | 'role'
   | 'limits'
   | 'budgets'
+  | 'removedQueues'
+  | 'queueDraining'
 >;
 
 /** Bounded because clients enumerate all queues of a topic. */
@@ -66,15 +68,16 @@ export function routeTopicRequests(router: RequestRouter, deps: TopicRequestDeps
       order: header.order,
       attributes: attributesOf(header.topic, readAttributeChanges(header.attributes)),
     };
-    return changeTopics(deps, request, [wanted]);
+    return changeTopics(deps, request, [wanted], header.allowsUnread);
   });
 
-  router.handle(Requests.UpdateAndCreateTopicList, ({ body, request }) => {
+  router.handle(Requests.UpdateAndCreateTopicList, ({ header, body, request }) => {
     const wanted = body.topicConfigList.map((one) => toTopicConfig(one.topicName, one));
     return changeTopics(
       deps,
       request,
       wanted.map((one) => ({ ...one, attributes: attributesOf(one.topicName, one.attributes) })),
+      header.allowsUnread,
     );
   });
 
@@ -193,8 +196,22 @@ export async function whenRegistered({ registration }: TopicRequestDeps, change:
   return { code: ResponseCode.SUCCESS };
 }
 
-const changeTopics = (...args: Parameters<typeof commitTopics>): Promise<Response> =>
-  whenRegistered(args[0], commitTopics(...args));
+/** @param allowsUnread removes queues at once, and gives up their messages */
+function changeTopics(
+  deps: TopicRequestDeps,
+  request: RemotingCommand,
+  wanted: readonly TopicConfig[],
+  allowsUnread = false,
+): Promise<Response> {
+  const change = async (): Promise<void> => {
+    await commitTopics(deps, request, wanted, [], allowsUnread);
+    if (wanted.every((topic) => deps.topics.get(topic.topicName)?.readQueueNums === topic.readQueueNums)) return;
+    // Queues that nobody needs are gone when the response arrives.
+    await deps.queueDraining.run();
+    await deps.metadataLog.whenApplied();
+  };
+  return whenRegistered(deps, change());
+}
 
 /**
  * Creates or updates topics, then waits for the in-sync replicas.
@@ -206,6 +223,7 @@ export async function commitTopics(
   request: RemotingCommand,
   wanted: readonly TopicConfig[],
   related: readonly MetadataChange[] = [],
+  allowsUnread = false,
 ): Promise<void> {
   masterOnly(deps.role);
   for (const topic of wanted) {
@@ -238,11 +256,15 @@ export async function commitTopics(
   deps.metadataLog.requireCommittable();
   deps.topics.requireStorable(wanted.map(({ topicName }) => topicName));
   const charges = deps.limits.of(request);
-  charges.topics(wanted);
+  const plan = () => wanted.map((topic) => deps.removedQueues.plan(topic, allowsUnread));
+  const planned = plan().map(({ topic }) => topic);
+  charges.topics(planned);
 
-  const growing = wanted.filter((topic) => gainsQueues(deps, topic));
+  const growing = planned.filter((topic) => gainsQueues(deps, topic));
   for (const topic of growing) await startAddedQueues(deps, topic, charges);
-  // Other requests may have taken the room meanwhile.
-  if (growing.length > 0) charges.topics(wanted);
-  await deps.metadataLog.commit([...related, ...deps.topics.updates(wanted)]);
+  // Other requests may have changed the topics, or taken the room, meanwhile.
+  const plans = plan();
+  if (growing.length > 0) charges.topics(plans.map(({ topic }) => topic));
+  const changes = plans.flatMap(({ topic, changes: removal }) => [...removal, ...deps.topics.updates([topic])]);
+  await deps.metadataLog.commit([...related, ...changes]);
 }

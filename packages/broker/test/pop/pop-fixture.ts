@@ -163,6 +163,8 @@ export class PopFixture {
         budgets: new Budgets({ clock: host.clock, limits: silentLimits() }, new Tenants()),
         limits: { of: () => ({ offset: () => {}, expectTopic: () => {} }) as never },
         recordStarts: () => {},
+        beforePop: () => {},
+        whenStarted: () => undefined,
         popSubscriptions: { requested() {} },
         makeTopic: (name, queues) => this.makeTopic(name, queues),
         put: (message) => this.put(message),

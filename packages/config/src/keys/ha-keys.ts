@@ -48,6 +48,10 @@ export const haKeys = {
     doc: 'with haFlowControlEnable, the rate at which each slave receives its backlog; new writes are not counted',
   }),
   slaveTimeout: int(3000, { min: 0, unit: 'ms', live: true, doc: 'how long a send waits for replicas' }),
+  allowWaitFalse: flag(false, {
+    live: true,
+    doc: 'acknowledges a message with the property WAIT=false before it is replicated, as RocketMQ does',
+  }),
   totalReplicas: int(1, { ...controllerDecides, min: 0, unit: 'replicas', doc: 'replicas of a group' }),
   inSyncReplicas: optional(
     '1',

@@ -1,4 +1,4 @@
-import { choice, clamped, flag, int, long, optionalFlag, optionalText, ratio, text } from '../key-spec';
+import { choice, clamped, flag, int, long, optional, optionalFlag, optionalText, ratio, text } from '../key-spec';
 import { asHours } from '../list-keys';
 import { haKeys } from './ha-keys';
 import {
@@ -28,7 +28,10 @@ const pathKeys = {
 };
 
 const sizeKeys = {
-  mappedFileSizeCommitLog: int(1024 ** 3, { min: 1, unit: 'B', doc: 'size of a commit log file; fixed once written' }),
+  mappedFileSizeCommitLog: optional(
+    "that of the store's files, or else the master's; for a new group 1 GiB, or less if that exceeds a sixteenth of the free space",
+    int(1024 ** 3, { min: 1, unit: 'B', doc: 'size of a commit log file; fixed once written' }),
+  ),
   mappedFileSizeConsumeQueue: int(6000000, {
     min: 20,
     unit: 'B',
@@ -173,7 +176,10 @@ const cleaningKeys = {
       doc: 'hours at which expired files are deleted, separated by ;',
     }),
   ),
-  fileReservedTime: int(72, { min: 0, unit: 'h', live: true, doc: 'how long commit log files are kept' }),
+  fileReservedTime: optional(
+    '72, but owed messages stay until the disk needs their space',
+    int(72, { min: 0, unit: 'h', live: true, doc: 'how long commit log files are kept, read or not' }),
+  ),
   deleteFileBatchMax: int(10, { min: 1, unit: 'files', live: true, doc: 'maximum files deleted per run' }),
   deleteCommitLogFilesInterval: int(100, { ...notNeeded, min: 0, unit: 'ms', doc: 'pause between commit log files' }),
   deleteConsumeQueueFilesInterval: int(100, {
@@ -193,7 +199,7 @@ const cleaningKeys = {
     10,
     95,
   ),
-  diskSpaceCleanForciblyRatio: clamped(
+  diskSpaceCleanForciblyRatio: optional('85', clamped(
     int(85, {
       unit: '%',
       live: true,
@@ -201,17 +207,17 @@ const cleaningKeys = {
     }),
     30,
     100,
-  ),
-  diskSpaceWarningLevelRatio: clamped(
+  )),
+  diskSpaceWarningLevelRatio: optional('90, and less than 4 GiB free', clamped(
     int(90, { unit: '%', live: true, doc: 'disk usage above which sends are rejected' }),
     35,
     100,
-  ),
+  )),
   diskSpaceSufficientBytes: long(0, {
     min: 0,
     unit: 'B',
     live: true,
-    doc: 'free space above which the three disk ratios do not apply, for disks with other data; 0: they always apply',
+    doc: 'free space above which the three disk ratios do not apply, for disks with other data; 0: none',
   }),
   cleanFileForciblyEnable: optionalFlag('only files that are owed to nobody', {
     live: true,

@@ -1,9 +1,8 @@
-import { queueCountsOf, type QueueResize } from '@batonmq/admin/internals';
+import { queueCountsOf } from '@batonmq/admin/internals';
 import { BatonError, textOf } from '@batonmq/host';
 import * as v from 'valibot';
 import { ConsoleError } from '../errors';
 import { refusal } from '../refusals';
-import type { Workspace } from '../workspace/workspace';
 import { changesOf, count, endpoint, name, text } from './endpoint';
 import { pageInput, pageNames, pageOf } from './paging';
 import { allMasters, applyToEach, hasSettings, mastersOfTopic } from './targets';
@@ -20,16 +19,11 @@ const READ_WRITE = 6;
 const allowsUnread = v.optional(v.boolean(), false);
 const howToAllow = 'select "Allow unread messages"';
 
-/** Replaces the error of the shared rule by one that the UI can translate, and that names no other team's group. */
-const explainHiding =
-  ({ seesCluster }: Workspace, resize: QueueResize) =>
-  (error: unknown): never => {
-    if (!(error instanceof BatonError) || error.code !== 'HIDES_MESSAGES') throw error;
-    const problem = error.message.replace(` (${error.hint})`, '');
-    const count = resize.hiddenLimit;
-    if (!seesCluster && problem.includes('no permission to access Group:')) throw refusal('foreign-readers', {}, error);
-    throw count > 0 ? refusal('hides-count', { count, problem }, error) : refusal('hides-messages', { problem }, error);
-  };
+/** Replaces the error of the shared rule by one that the UI can translate. */
+function explainHiding(error: unknown): never {
+  if (!(error instanceof BatonError) || error.code !== 'HIDES_MESSAGES') throw error;
+  throw refusal('hides-messages', { problem: error.message.replace(` (${error.hint})`, '') }, error);
+}
 
 export const topicQueries = {
   topics: endpoint(
@@ -82,12 +76,11 @@ export const topicActions = {
       const attributes = messageType === 'UNSPECIFIED' ? {} : { attributes: `+message.type=${messageType}` };
       const wanted = { topicName: name, ...config, ...attributes };
       const changes = missing.map((master) => ({ master, before: undefined, after: wanted }));
-      const resize = admin.queueResize({ allowsUnread, howToAllow });
-      await resize.check(changes).catch(explainHiding(workspace, resize));
+      await admin.queueResize({ allowsUnread, howToAllow }).prepare(changes).catch(explainHiding);
       const expansion = admin.topicExpansion();
       const steps = (): string => [...expansion.remaining, ...expansion.warnings].join('; ');
       await applyToEach(missing, (master) =>
-        expansion.apply(master, [wanted], ([topic = wanted]) => admin.topics.save(master.address, topic)),
+        expansion.apply(master, [wanted], ([topic = wanted]) => admin.topics.save(master.address, topic, { allowsUnread })),
       ).catch((cause: unknown) => {
         throw steps() === '' ? cause : new ConsoleError('CLUSTER_ERROR', `${textOf(cause)}; ${steps()}`, { cause });
       });
@@ -111,15 +104,11 @@ export const topicActions = {
           return { address: master.address, master, before, after };
         }),
       );
-      const resize = admin.queueResize({ allowsUnread, howToAllow });
-      await resize.check(changes).catch(explainHiding(workspace, resize));
+      await admin.queueResize({ allowsUnread, howToAllow }).prepare(changes).catch(explainHiding);
 
       await applyToEach(changes, async ({ master, after }) => {
-        await admin.topics.save(master.address, after);
-        await resize
-          .verify(master)
-          .catch(explainHiding(workspace, resize))
-          .finally(() => admin.nameServers.resizeOrder(name, new Map([[master.brokerName, after]])));
+        await admin.topics.save(master.address, after, { allowsUnread });
+        await admin.nameServers.resizeOrder(name, new Map([[master.brokerName, after]]));
       });
     },
   ),

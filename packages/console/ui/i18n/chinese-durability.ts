@@ -15,26 +15,31 @@ export const chineseDurability = {
   'space-held-by-group': [
     '消费者组 {group} 在 {topic} 中的未读消息占用着 {address} 的旧日志文件',
     KEPT,
-    '启动它的消费者，或等待其追上；如要放弃这些消息：{$skipBacklog}；如果该组已停用：{$deleteGroup}',
+    '启动它的消费者，或等待其追上；如要放弃这些消息：{$giveUpBacklog}',
   ],
   'space-held-by-lite-group': [
     'Lite 消费者组 {group} 在 {topic} 中的未读消息占用着 {address} 的旧日志文件',
     KEPT,
-    '启动它的消费者，或等待其追上；如要放弃这些消息：{$deleteGroup}',
+    '启动它的消费者，或等待其追上；如要放弃这些消息：{$giveUpBacklog}',
   ],
   'space-held-by-topic': [
     '{topic} 中尚无消费者组读过的消息占用着 {address} 的旧日志文件',
     KEPT,
-    '为该主题启动消费者；如要放弃这些消息：{$deleteTopic}',
+    '为该主题启动消费者；如要放弃这些消息：{$giveUpTopic}',
   ],
   'space-held-by-dead-letters': [
     '消费者组 {group} 的死信占用着 {address} 最旧的日志文件',
     KEPT,
-    '重新投递它们：{$redrive}；如要放弃它们：{$deleteDeadLetters}',
+    '重新投递它们：{$redrive}；如要放弃它们：{$giveUpTopic}',
   ],
   'space-held-by-pending': [
     '尚未完成的 {work} 占用着 {address} 最旧的日志文件',
     KEPT,
-    '等待它们完成，或扩容磁盘；如要放弃每块已满磁盘上最旧的文件及其中所有未消费的消息：{$deleteOldestFiles}；之后把该配置项设为空值',
+    '等待它们完成，或扩容磁盘；如要放弃它们：{$giveUpPending}',
+  ],
+  'owed-deleted': [
+    '{name} 在过去一天内删除了已过期但仍待交付的消息：{losses}',
+    '磁盘需要它们占用的空间，其读取方再也收不到这些消息',
+    '如有需要请重新发送；启动其消费者，或扩容磁盘',
   ],
 } as const;

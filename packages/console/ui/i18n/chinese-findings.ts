@@ -52,7 +52,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   ],
   'disk-filling': [
     '{address} 的磁盘已使用 {percent} %',
-    '旧日志文件会被提前删除；达到 diskSpaceWarningLevelRatio（默认 90 %）时 Broker 拒绝发送',
+    '旧日志文件会被提前删除；达到 diskSpaceWarningLevelRatio（默认 90 %，且剩余不足 4 GiB）时 Broker 拒绝发送',
     '扩容磁盘；如果消费者不再需要旧消息，也可缩短 fileReservedTime，再运行 {$deleteExpiredLog}',
   ],
   corruption: [

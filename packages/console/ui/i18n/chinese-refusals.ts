@@ -26,10 +26,7 @@ export const chineseRefusals: Record<RefusalName, string> = {
   'group-exists': '消费者组 {name} 已存在',
   'user-exists': '用户 {name} 已存在',
   'not-writable': '主题 {name} 没有写权限（可编辑该主题来授予）',
-  'hides-messages': '读队列不能少于写队列，移除队列前须先消费完；或者勾选“允许消息无人读取”。原文：{problem}',
-  'hides-count':
-    '被移除的队列中至多有 {count} 条未读消息。请按上面的步骤操作，或勾选“允许消息无人读取”。原文：{problem}',
-  'foreign-readers': '被移除的队列中可能有其他团队的消费者组尚未读取的消息（请只减少写队列，再请运维人员减少读队列）',
+  'hides-messages': '读队列不能少于写队列；或者勾选“允许消息无人读取”。原文：{problem}',
   'no-receiver': '没有在线的消费者能收到下一条死信。请启动一个消费者并稍等几秒，或填写要发布到的主题。原文：{problem}',
   'redrive-record': '{name} 的位点记录着哪些死信已被重新投递或丢弃',
   'letters-busy': '{name} 的死信正在重新投递或丢弃',

@@ -134,6 +134,9 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
       addBroker: 'start a broker in a broker container',
       removeBroker: 'stop a broker of a broker container',
     }),
+    ...from(() => require('../brokers/give-up'), {
+      giveUpMessages: "let a replica group's disk delete messages that it owes to one reader",
+    }),
     ...from(() => require('../brokers/cleanup'), {
       cleanExpiredCQ: 'delete consume queues whose messages have expired',
       cleanUnusedTopic: 'delete consume queues of deleted topics',

@@ -1,11 +1,11 @@
 import { ClientError } from '@batonmq/admin';
-import { isUnsupported, type Owed } from '@batonmq/admin/internals';
-import { shellQuoted } from '@batonmq/host/internals';
+import { DLQ_PREFIX, LMQ_PREFIX, TRANS_CHECK_MAX_TIME_TOPIC, isUnsupported, type Owed } from '@batonmq/admin/internals';
+import { shellQuoted, shellWord } from '@batonmq/host/internals';
 import { requiredText } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { counted } from '../output/counted';
 
-/** Exits with 0 only if the master has answered, and its replica group owes nothing to a consumer. */
+/** Exits with 0 only if the master has answered, and its replica group would take nothing with it that is owed. */
 export const isDrained = subcommand({
   flags: { address: requiredText('-b, --brokerAddr <address>', 'the master of the replica group, host:port') },
   async run({ admin }, { address }) {
@@ -16,12 +16,12 @@ export const isDrained = subcommand({
         cause,
       });
     });
-    const waits = waitsOf(owed);
-    const isEmpty = waits.length === 0;
+    const obstacles = [...waitsOf(owed), ...lossesOf(owed, address)];
+    const isEmpty = obstacles.length === 0;
     const verdict = `the replica group of ${address} is ${isEmpty ? 'drained' : 'not drained'}`;
     return {
       json: { address, isDrained: isEmpty, ...owed },
-      lines: [...waits, ...remarksOf(owed), verdict],
+      lines: [...obstacles, ...remarksOf(owed), verdict],
       failed: !isEmpty,
     };
   },
@@ -34,36 +34,55 @@ const waitsOf = ({ backlogs, pending }: Owed): string[] => [
   ...pending.map((what) => `waiting for: ${what}`),
 ];
 
-/** What the replica group takes with it even when it is drained, and what this check cannot see. */
-function remarksOf(owed: Owed): string[] {
-  const { deadLetters, unsubscribedBacklogs, compactedTopics, topicsWithoutReaders, broadcastingGroups, omitted } =
-    owed;
-  const online = broadcastingGroups.length === 0 ? '' : ` (online: ${broadcastingGroups.join(', ')})`;
-  const problems = owed.inventoryProblem === undefined ? [] : [owed.inventoryProblem];
+/** What does not go away by waiting. Each line ends with the command that accepts the loss. */
+function lossesOf(owed: Owed, address: string): string[] {
+  const lost = (what: string, topic: string, group?: string): string => {
+    const named = shellWord(topic.startsWith(LMQ_PREFIX) ? LMQ_PREFIX : topic);
+    const whose = group === undefined ? `-t ${named}` : `-t ${named} -g ${shellWord(group)}`;
+    return `will be lost: ${what}; to give them up: mqadmin giveUpMessages -b ${shellWord(address)} ${whose}`;
+  };
   const discarded = owed.discardedTransactions === 0 ? [] : [owed.discardedTransactions];
   return [
-    ...deadLetters.map(
-      ({ group, count }) =>
-        `will be lost: ${counted(count, 'dead letter')} of the group ${group}; deliver them with mqadmin redriveDeadLetters -g ${shellQuoted(group)}, or save them with mqadmin exportDeadLetters -g ${shellQuoted(group)}`,
+    ...owed.deadLetters.map(({ group, count }) =>
+      lost(
+        `${counted(count, 'dead letter')} of the group ${group}; deliver them with mqadmin redriveDeadLetters -g ${shellQuoted(group)}, or save them with mqadmin exportDeadLetters -g ${shellQuoted(group)}`,
+        DLQ_PREFIX + group,
+      ),
     ),
-    ...discarded.map(
-      (count) =>
-        `will be lost: ${counted(count, 'discarded transaction')}; save them with mqadmin exportMessages -t TRANS_CHECK_MAX_TIME_TOPIC`,
+    ...discarded.map((count) =>
+      lost(
+        `${counted(count, 'discarded transaction')}; save them with mqadmin exportMessages -t ${TRANS_CHECK_MAX_TIME_TOPIC}`,
+        TRANS_CHECK_MAX_TIME_TOPIC,
+      ),
     ),
-    ...unsubscribedBacklogs.map(
+    ...owed.unsubscribedBacklogs.map(({ group, topic, count }) =>
+      lost(
+        `${counted(count, 'message')} of the group ${group} in ${topic}, to which its online members do not subscribe; start one that does`,
+        topic,
+        group,
+      ),
+    ),
+    ...owed.compactedTopics.map((topic) =>
+      lost(
+        `this replica group's values of the compacted topic ${topic}; send the current value of each key again, so that other replica groups store it`,
+        topic,
+      ),
+    ),
+    ...owed.topicsWithoutReaders.map((topic) =>
+      lost(`the messages of ${topic}, which no consumer group has read; if it has consumers, start them`, topic),
+    ),
+  ];
+}
+
+/** What this check does not wait for, or cannot see. */
+function remarksOf({ unowedBacklogs, inventoryProblem, omitted }: Owed): string[] {
+  const problems = inventoryProblem === undefined ? [] : [inventoryProblem];
+  return [
+    ...unowedBacklogs.map(
       ({ group, topic, count }) =>
-        `will be lost: ${counted(count, 'message')} of the group ${group} in ${topic}, to which its online members do not subscribe; start one that does`,
-    ),
-    ...compactedTopics.map(
-      (topic) =>
-        `will be lost: this replica group's values of the compacted topic ${topic}; send the current value of each key again, so that other replica groups store it`,
-    ),
-    ...topicsWithoutReaders.map(
-      (topic) =>
-        `will be lost: the messages of ${topic}, in which no consumer group has an offset; if it has consumers, start them`,
+        `not waited for: ${counted(count, 'message')} of the group ${group} in ${topic}, which are traces or for absent broadcasting members`,
     ),
     ...problems.map((problem) => `not checked: the consumers of replica groups that are entirely down (${problem})`),
-    `not checked: broadcasting consumers, which keep their own offsets${online}`,
     ...(omitted > 0 ? [`${omitted} more are not shown`] : []),
   ];
 }

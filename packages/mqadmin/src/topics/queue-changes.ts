@@ -1,5 +1,5 @@
 import type { Admin } from '@batonmq/admin';
-import type { QueueChange, QueueResize, TopicExpansion } from '@batonmq/admin/internals';
+import type { QueueChange, TopicExpansion } from '@batonmq/admin/internals';
 import { flag } from '../cli/flags';
 import type { Context } from '../cli/subcommand';
 
@@ -9,7 +9,7 @@ export function printRemainingSteps({ printNote }: Context, { remaining, warning
   for (const step of remaining) printNote(`mqadmin: a step remains: ${step}`);
 }
 
-export const allowUnread = flag('--allow-unread', 'accept queue counts that leave messages unread');
+export const allowUnread = flag('--allow-unread', 'remove read queues at once, and give up their unread messages');
 
 /**
  * Checks the queue counts for all masters before any of them is changed. A master whose settings could not be read is
@@ -21,12 +21,22 @@ export async function checkQueueCounts(
   { admin, printNote }: Context,
   plans: readonly Promise<QueueChange | readonly QueueChange[]>[],
   allowsUnread: boolean,
-): Promise<QueueResize> {
+): Promise<void> {
   const resize = admin.queueResize({ allowsUnread, howToAllow: 'pass --allow-unread' });
   const settled = await Promise.allSettled(plans);
-  await resize.check(settled.flatMap((plan) => (plan.status === 'fulfilled' ? plan.value : [])));
+  await resize.prepare(settled.flatMap((plan) => (plan.status === 'fulfilled' ? plan.value : [])));
   for (const warning of resize.warnings) printNote(`warning: ${warning}`);
-  return resize;
+}
+
+/** Tells the operator why a master has more read queues than were asked for. */
+export async function printDraining({ admin, printNote }: Context, { master, before, after }: QueueChange): Promise<void> {
+  if (after.readQueueNums >= (before?.readQueueNums ?? 0)) return;
+  // The change itself has succeeded, whether or not this can be read.
+  const stored = await admin.topics.config(master.address, after.topicName).catch(() => after);
+  if (stored.readQueueNums <= after.readQueueNums) return;
+  printNote(
+    `${after.topicName} keeps ${stored.readQueueNums} read queues at ${master.address} until the removed ones have been read`,
+  );
 }
 
 /**

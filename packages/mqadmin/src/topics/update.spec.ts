@@ -10,7 +10,7 @@ it('resizes the order list for the masters that have changed, although another o
       warnings: [],
       apply: (_: unknown, topics: object[], save: (topics: object[]) => unknown) => save(topics),
     }),
-    queueResize: () => ({ warnings: [], check: async () => {}, verify: async () => {} }),
+    queueResize: () => ({ warnings: [], prepare: async () => {} }),
     brokers: { masters: async () => ['a', 'b'].map((name) => ({ address: name, brokerName: name })) },
     topics: {
       findConfig: async () => undefined,

@@ -24,7 +24,7 @@ import { subcommand } from '../cli/subcommand';
 import { counted } from '../output/counted';
 import { done } from '../output/view';
 import { topicLine } from '../output/settings-lines';
-import { addToOrderList, allowUnread, checkQueueCounts, printRemainingSteps } from './queue-changes';
+import { addToOrderList, allowUnread, checkQueueCounts, printDraining, printRemainingSteps } from './queue-changes';
 
 const UNIT = 1;
 const UNIT_SUBSCRIPTION = 2;
@@ -61,7 +61,8 @@ export const updateTopic = clusterChange({
       }),
     }));
     const plans = steps.map(({ plan }) => plan);
-    const resize = await checkQueueCounts(context, plans, options.allowUnread);
+    const allowsUnread = options.allowUnread;
+    await checkQueueCounts(context, plans, allowsUnread);
 
     // The order list follows the masters that have changed, even if others fail.
     const saved = await changeEach(steps, async ({ address, brokerName, plan }) => {
@@ -77,9 +78,9 @@ export const updateTopic = clusterChange({
         attributes: withMessageType(attributes, type),
       };
 
-      await expansion.apply(master, [config], ([settings = config]) => admin.topics.save(address, settings));
+      await expansion.apply(master, [config], ([settings = config]) => admin.topics.save(address, settings, { allowsUnread }));
       if (writeQueues !== undefined) resized.set(brokerName, config);
-      await resize.verify(master);
+      await printDraining(context, await plan);
       return { brokerName, config };
     }).finally(() => {
       printRemainingSteps(context, expansion);
@@ -141,13 +142,14 @@ export const updateTopicList = clusterChange({
     const expansion = admin.topicExpansion();
     const steps = masters.map((master) => ({ ...master, plan: planList(admin, master, topics) }));
     const plans = steps.map(({ plan }) => plan);
-    const resize = await checkQueueCounts(context, plans, where.allowUnread);
+    const allowsUnread = where.allowUnread;
+    await checkQueueCounts(context, plans, allowsUnread);
 
     await changeEach(steps, async ({ plan, ...master }) => {
       const wanted = (await plan).map(({ after }) => after);
-      await expansion.apply(master, wanted, (settings) => admin.topics.saveAll(master.address, settings));
+      await expansion.apply(master, wanted, (settings) => admin.topics.saveAll(master.address, settings, { allowsUnread }));
       changed.push(master.brokerName);
-      await resize.verify(master);
+      await mapLimited(await plan, (change) => printDraining(context, change));
     }).finally(async () => {
       printRemainingSteps(context, expansion);
       for (const topic of topics.filter(({ writeQueueNums }) => writeQueueNums >= 0)) {

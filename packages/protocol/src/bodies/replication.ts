@@ -207,9 +207,9 @@ export const unlistedBroker = object({
 export type UnlistedBroker = Decoded<typeof unlistedBroker>;
 
 export const missingFiles = object({
-  /** How many of the files have not expired. Elections prefer a replica that lacks none of these. */
+  /** How many of the files have not expired, or follow an owed message. Elections prefer a replica that lacks none of these. */
   unexpiredFiles: number,
-  /** How many a master needs: the unexpired ones unless they are archived, and those that pending messages keep. */
+  /** How many a master needs: those unless they are archived, and those that pending messages keep. */
   neededFiles: number,
   /** The pending and unread messages in them, as phrases for an operator, such as `pending timer messages`. */
   messages: list(string),
@@ -220,6 +220,8 @@ export type MissingFiles = Decoded<typeof missingFiles>;
 export const releasedLog = object({
   /** Nothing below this commit log offset is owed. */
   owedFrom: number,
+  /** No reader needs anything below this offset, not even an absent one. Absent: the same. */
+  neededFrom: maybe(number),
   /** The result of `encodeSpaceHolder`, if something holds the log from there. */
   holder: maybe(string),
 });
@@ -240,7 +242,7 @@ export const owedMessages = object({
   backlogs: list(backlog),
   /** What the broker has yet to put into queues, as phrases for an operator, such as `timer messages`. */
   pending: list(string),
-  /** Those that were neither read nor redriven. Like all that follows, they do not go away by waiting. */
+  /** Those that were neither redriven nor discarded. Like all that follows, they do not go away by waiting. */
   deadLetters: list(backlog),
   /** How many transactions are in TRANS_CHECK_MAX_TIME_TOPIC, because their producers never decided them. */
   discardedTransactions: number,
@@ -248,13 +250,13 @@ export const owedMessages = object({
   unsubscribedBacklogs: list(backlog),
   /** The compacted topics that have messages. */
   compactedTopics: list(string),
-  /** The other topics and LMQs with messages in which no group has a position. */
+  /** The other topics and LMQs with messages that wait for their first group. */
   topicsWithoutReaders: list(string),
-  /** The online groups that keep their offsets in the clients. */
-  broadcastingGroups: list(string),
+  /** Unread messages that are not owed, such as those of absent broadcasting members. */
+  unowedBacklogs: list(backlog),
   /** How many entries were left out, because each list has at most 100. */
   omitted: number,
 });
 
-/** BatonMQ extension. A replica group is drained if `backlogs` and `pending` are empty. */
+/** BatonMQ extension. A replica group is drained if it has nothing but `unowedBacklogs`. */
 export type OwedMessages = Decoded<typeof owedMessages>;

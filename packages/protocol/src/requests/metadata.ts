@@ -10,6 +10,9 @@ import { onGroup, onTopic, readAllGroups, readAllTopics } from '../permissions';
 // Topics and subscription groups. Tools send a change to every replica and stop at the first rejection, so slaves
 // forward it, and the master accepts a repetition.
 
+/** BatonMQ extension: removed queues go at once, and their messages are given up. */
+const allowsUnread = optional(flag(false));
+
 const createTopicFields = {
   topic: text(),
   defaultTopic: optional(text()),
@@ -27,7 +30,7 @@ const createTopicFields = {
 export const UpdateAndCreateTopic = defineRequest({
   code: RequestCode.UPDATE_AND_CREATE_TOPIC,
   kind: 'change',
-  header: createTopicFields,
+  header: { ...createTopicFields, allowsUnread },
   servedBy: 'master',
   retry: 'never',
   permissions: [onTopic('topic', 'Create')],
@@ -37,6 +40,7 @@ export const UpdateAndCreateTopic = defineRequest({
 export const UpdateAndCreateTopicList = defineRequest({
   code: RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
   kind: 'change',
+  header: { allowsUnread },
   body: jsonBody(object({ topicConfigList: list(topicConfig) }), 2000),
   servedBy: 'master',
   retry: 'never',

@@ -13,7 +13,7 @@ import {
 } from '../bodies/replication';
 import { defineRequest } from '../define-request';
 import { manualChange } from '../manual-change';
-import { readCluster, updateCluster } from '../permissions';
+import { ifNamed, onGroup, onTopic, readCluster, updateCluster } from '../permissions';
 
 // Requests to a broker about its role and its replication.
 
@@ -121,18 +121,44 @@ export const GetMissingFiles = defineRequest({
   permissions: [readCluster],
 });
 
-/**
- * BatonMQ extension: a slave whose disk is filling asks how much of the log below `wantedOffset` is owed to nobody.
- * The master may first append a few dead letters or timer messages again.
- */
+/** BatonMQ extension: a slave that is about to delete log files asks which of them readers still need. */
 export const ReleaseLog = defineRequest({
   code: RequestCode.RELEASE_LOG,
-  header: { wantedOffset: int64() },
+  header: {
+    /** The master may first append a few dead letters or timer messages again that lie below this offset. */
+    wantedOffset: int64(),
+    /** The slave keeps needed messages from here on, even expired ones. Absent: it keeps no expired message. */
+    keptFrom: optional(int64()),
+  },
   response: { body: jsonBody(releasedLog) },
   servedBy: 'broker',
   retry: 'never',
   permissions: [readCluster],
   nodesOnly: true,
+});
+
+/** BatonMQ extension: a reader is owed none of a topic's messages on this replica group, until it reads again. */
+export const GiveUpMessages = defineRequest({
+  code: RequestCode.GIVE_UP_MESSAGES,
+  kind: 'change',
+  /** Without a group: the messages that wait for the topic's first group, or the letters of a dead-letter topic. */
+  header: { topic: text(), group: optional(text()) },
+  servedBy: 'master',
+  retry: 'idempotent',
+  permissions: [onTopic('topic', 'Update'), ifNamed(onGroup('group', 'Update'))],
+  audit: (details) => ({ details }),
+});
+
+/** BatonMQ extension: a full disk may delete the pending messages of one kind that this replica group has now. */
+export const GiveUpPending = defineRequest({
+  code: RequestCode.GIVE_UP_PENDING,
+  kind: 'change',
+  /** As in `SpaceHolder`, or with hyphens between its words. */
+  header: { work: text() },
+  servedBy: 'master',
+  retry: 'idempotent',
+  permissions: [updateCluster],
+  audit: (details) => ({ details }),
 });
 
 /** BatonMQ extension: what consumers would never get if the replica group were removed now. */

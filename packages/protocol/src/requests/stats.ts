@@ -72,15 +72,15 @@ export const QueryTopicConsumeByWho = defineRequest({
   code: RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
   header: {
     topic: text(),
-    /** BatonMQ extension: asks for `offlineBroadcasters` and `movesDelayed`. */
+    /** BatonMQ extension: asks for `drainsQueues` and `movesDelayed`. */
     forResize: optional(flag(false)),
   },
   response: {
     body: jsonBody(
       object({
         groupList: list(string),
-        /** The groups that may read the topic by broadcast. `groupList` has those only while they are online. */
-        offlineBroadcasters: maybe(list(string)),
+        /** Whether a removed queue stays readable for as long as a reader needs it. */
+        drainsQueues: maybe(boolean),
         /** Whether the delayed messages of a removed queue are delivered to one that remains. */
         movesDelayed: maybe(boolean),
       }),

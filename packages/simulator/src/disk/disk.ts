@@ -22,7 +22,8 @@ export class SimDisk {
   readonly tree = new Tree();
   readonly locks = new Map<FileNode, SimProcess>();
   speed: DiskSpeed = { minMs: 0.05, maxMs: 0.5 };
-  capacityBytes = 2 ** 40;
+  /** Small enough that a broker's limits apply by their percentages, and large enough for log files of 1 GiB. */
+  capacityBytes = 2 ** 35;
   /** The space that other programs use. It changes the reported usage, but makes no write fail. */
   foreignBytes = 0;
   /** If false, no file can be created, while the existing ones can still be written. */

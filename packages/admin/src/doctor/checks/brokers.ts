@@ -17,7 +17,7 @@ const FILLING_PERCENT = 75;
 
 export const disk: Check = ({ brokers }) =>
   brokers.flatMap(({ address, status, config }): Finding[] => {
-    const setting = (key: string, fallback: number): number => Number(config?.get(key) ?? fallback);
+    const setting = (key: string, fallback: number): number => Number(config?.get(key) || fallback);
     const logRatio = Number(status?.get('commitLogDiskRatio') ?? 0);
     if (logRatio < 0) return [finding('disk-unreadable', `disk of ${address}`, { address })];
     const used = Math.max(logRatio, Number(status?.get('consumeQueueDiskRatio') ?? 0));
@@ -26,7 +26,9 @@ export const disk: Check = ({ brokers }) =>
     // A Java broker reports no free bytes, and reads a limit above 90 % as 90 %.
     const highest = status?.has('diskAvailableBytes') === true ? 100 : 90;
     const percent = Math.round(used * 100);
-    const isFull = percent >= Math.min(setting('diskSpaceWarningLevelRatio', 90), highest);
+    const isAtLimit = percent >= Math.min(setting('diskSpaceWarningLevelRatio', 90), highest);
+    // An unset limit depends on the free bytes too.
+    const isFull = status?.has('isDiskFull') === true ? status.get('isDiskFull') === 'true' : isAtLimit;
     if (!isFull && !(percent >= FILLING_PERCENT)) return [];
     return [finding(isFull ? 'disk-full' : 'disk-filling', `disk of ${address}`, { address, percent })];
   });

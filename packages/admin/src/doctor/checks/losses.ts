@@ -7,7 +7,7 @@ import { shortList } from '../short-list';
 import type { BrokerSnapshot, DiscardedTransactions, GroupSnapshot, Snapshot } from '../snapshot';
 
 /** Nothing undoes a loss, so it is a problem only for this long. Otherwise it would hide later problems for days. */
-const RECENT_MS = 86_400_000;
+export const RECENT_MS = 86_400_000;
 const CLOCK_SKEW_MS = 60_000;
 
 /** Reads the topic to which brokers move the transactions that they give up. */

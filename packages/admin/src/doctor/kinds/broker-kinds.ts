@@ -61,7 +61,7 @@ export const BROKER_KINDS = {
     severity: 'major',
     section: 'full-disk',
     what: 'the disk of {address} is {percent} % full',
-    why: 'old log files are deleted early; at diskSpaceWarningLevelRatio (default 90 %) the broker rejects sends',
+    why: 'old log files are deleted early; at diskSpaceWarningLevelRatio (default 90 %, with less than 4 GiB free) the broker rejects sends',
     remedy:
       'enlarge the disk; or, if the consumers no longer need old messages, shorten fileReservedTime, and run {$deleteExpiredLog}',
   },

@@ -10,27 +10,34 @@ export const SPACE_KINDS = {
     ...HELD,
     what: 'the unread messages of group {group} in {topic} hold the old log files of {address}',
     remedy:
-      'start its consumers, or let them catch up; to give those messages up: {$skipBacklog}; if the group is retired: {$deleteGroup}',
+      'start its consumers, or let them catch up; to give those messages up: {$giveUpBacklog}',
   },
   'space-held-by-lite-group': {
     ...HELD,
     what: 'the unread messages of lite group {group} in {topic} hold the old log files of {address}',
-    remedy: 'start its consumers, or let them catch up; to give those messages up: {$deleteGroup}',
+    remedy: 'start its consumers, or let them catch up; to give those messages up: {$giveUpBacklog}',
   },
   'space-held-by-topic': {
     ...HELD,
     what: 'the messages of {topic}, which no group has read, hold the old log files of {address}',
-    remedy: 'start a consumer of that topic; to give those messages up: {$deleteTopic}',
+    remedy: 'start a consumer of that topic; to give those messages up: {$giveUpTopic}',
   },
   'space-held-by-dead-letters': {
     ...HELD,
     what: 'the dead letters of group {group} hold the oldest log file of {address}',
-    remedy: 'deliver them again: {$redrive}; to give them up: {$deleteDeadLetters}',
+    remedy: 'deliver them again: {$redrive}; to give them up: {$giveUpTopic}',
   },
   'space-held-by-pending': {
     ...HELD,
     what: 'pending {work} hold the oldest log file of {address}',
     remedy:
-      'wait for them, or enlarge the disk; to give up the oldest files of every full disk, with all that is unconsumed in them: {$deleteOldestFiles}; set that key to an empty value afterwards',
+      'wait for them, or enlarge the disk; to give them up: {$giveUpPending}',
+  },
+  'owed-deleted': {
+    severity: 'major',
+    section: 'full-disk',
+    what: '{name} has deleted expired messages in the last day that were still owed: {losses}',
+    why: 'its disk needed their space, and their readers will never get them',
+    remedy: 'send them again if they are needed; start their consumers, or enlarge the disk',
   },
 } as const;

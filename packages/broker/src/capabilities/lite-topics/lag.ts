@@ -1,8 +1,8 @@
 import { errorFields } from '@batonmq/host';
 import { awaitInSteps, TaskScheduler, runToCompletion, type WaitingSteps } from '@batonmq/host/internals';
-import { liteQueueName } from '@batonmq/message';
+import { liteQueueName, parseLiteQueueName } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
-import type { ReaderPosition } from '../../core/offsets/consumer-lag';
+import type { LiteReaders } from '../../core/offsets/consumer-lag';
 import { committedOf } from './cursors/cursor';
 import type { MasterState } from './delivery/master-state';
 import type { LiteSettings } from './settings';
@@ -96,25 +96,24 @@ export class LagMeter {
   }
 
   /**
-   * Yields the position of each group in each lite topic of its parent. Subscriptions end with their consumers, so it
+   * Finds the position of each group in each lite topic of its parent. Subscriptions end with their consumers, so it
    * is unknown which lite topics an offline group expects, and all of them wait for it. A lite topic that no group has
    * read or subscribes to also waits for the online groups, whose other members may be offline.
    */
-  *positions(groups: readonly BoundGroup[]): Generator<ReaderPosition> {
-    for (const group of groups) {
-      const prefix = liteQueueName(group.parent, '');
-      const siblings = groups.filter(({ parent }) => parent === group.parent);
-      const absence = this.state.absenceOf(group.name);
-      for (const { name } of this.core.store.lmqs.list(prefix)) {
-        const offset = (): number | undefined => this.firstUnread(group, siblings, name.slice(prefix.length));
-        yield { group: group.name, topic: group.parent, queueName: name, queueId: 0, offset, absence };
-      }
-    }
+  readers(groups: readonly BoundGroup[]): LiteReaders {
+    const byParent = Map.groupBy(groups, ({ parent }) => parent);
+    return (queueName) => {
+      const { parent = '', liteTopic = '' } = parseLiteQueueName(queueName) ?? {};
+      const siblings = byParent.get(parent) ?? [];
+      return siblings.flatMap((group) => {
+        const offset = this.firstUnread(group, siblings, liteTopic);
+        return offset === undefined ? [] : { group: group.name, offset };
+      });
+    };
   }
 
   forget(group: string): void {
     this.latest.delete(group);
-    this.state.endAbsence(group);
   }
 
   private firstUnread(group: BoundGroup, siblings: readonly BoundGroup[], liteTopic: string): number | undefined {

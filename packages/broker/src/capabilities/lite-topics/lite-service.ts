@@ -30,6 +30,7 @@ export type Core = Pick<
   | 'groups'
   | 'offsets'
   | 'lag'
+  | 'givenUp'
   | 'tenants'
   | 'budgets'
   | 'remoting'
@@ -122,6 +123,7 @@ export class LiteService implements LifecycleHooks {
       throw new RequestRejected(ResponseCode.NO_PERMISSION, `subscription group no permission, ${name}`);
     }
     this.core.groups.forbidden.requireReadable(name, parent);
+    this.core.givenUp.noteRead(group.parent, group.name);
     return { state, session: state.open(group) };
   }
 

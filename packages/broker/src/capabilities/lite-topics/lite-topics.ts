@@ -81,7 +81,7 @@ export const liteTopics = standardCapability(declaration, (core: Core, settings)
   ]);
   core.requests.handleMatching((request) => variants.get(request.code)?.(request));
   core.metrics.add(...liteMetrics(service));
-  core.lag.otherReaders.push(() => service.leadership?.lag.positions(service.catalog.groups()) ?? []);
+  core.lag.liteReaders = () => service.leadership?.lag.readers(service.catalog.groups());
   return service;
 });
 

@@ -34,7 +34,7 @@ import { Reviver } from './revive/reviver';
 /** The broker services that pop depends on. */
 export interface PopDeps
   extends
-    Pick<PopRequestDeps, 'compile' | 'traffic' | 'consumeHooks' | 'whenConfirmed' | 'loadWaits'>,
+    Pick<PopRequestDeps, 'compile' | 'traffic' | 'consumeHooks' | 'whenConfirmed' | 'loadWaits' | 'beforePop' | 'whenStarted'>,
     Pick<RedeliveryDeps, 'redeliveries'>,
     Pick<OrderInfoDeps, 'state' | 'orderFile'> {
   readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'log' | 'checksums' | 'limits'>;
@@ -219,6 +219,8 @@ export class PopService {
       ordered,
       orderInfo: this.orderInfo,
       whenConfirmed,
+      beforePop: deps.beforePop,
+      whenStarted: deps.whenStarted,
     });
 
     this.notifications = new NotificationRequests({

@@ -103,7 +103,6 @@ type Core = Pick<
   | 'topics'
   | 'groups'
   | 'offsets'
-  | 'offsetChanges'
   | 'tenants'
   | 'budgets'
   | 'remoting'
@@ -113,6 +112,8 @@ type Core = Pick<
   | 'consumeHooks'
   | 'clients'
   | 'popSubscriptions'
+  | 'groupStarts'
+  | 'givenUp'
   | 'popLookup'
   | 'lag'
   | 'popRedrive'
@@ -241,7 +242,13 @@ function partsOf(core: Core): PopDeps {
       topics.get(topic)?.attributes['message.type'] === 'PRIORITY'
         ? Number(groups.get(group)?.attributes['priority.factor'] ?? 100)
         : 0,
-    recordStarts: (starts) => core.offsetChanges.start(starts),
+    recordStarts: (starts) => core.groupStarts.record(starts),
+    whenStarted: (topic, group) => core.groupStarts.whenSafe(topic, group),
+    beforePop: ({ topic, group, begin }, charges) => {
+      core.givenUp.noteRead(topic, group);
+      const getsWaiting = begin === 'last' && core.config.initPopOffsetByCheckMsgInMem;
+      if (getsWaiting) core.store.reads.attempt(() => core.groupStarts.beginIfFirst(topic, group, charges));
+    },
     makeTopic: (name, queues) => {
       // The pop has normally counted this topic against its user's limit already. If a limit rejects the topic here,
       // the retry is postponed and not lost, because its checkpoint stays in the log.

@@ -26,6 +26,8 @@ type Core = Pick<
   | 'metadata'
   | 'metadataLog'
   | 'topics'
+  | 'removedQueues'
+  | 'queueDraining'
   | 'groups'
   | 'offsets'
   | 'offsetChanges'

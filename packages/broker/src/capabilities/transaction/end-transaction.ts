@@ -13,6 +13,7 @@ import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message'
 import type { BrokerCore } from '../../core/core';
 import { topicLabel } from '../../core/metrics/topic-label';
 import { sendersMayPublish } from '../../core/access/sent-by';
+import { waitsForReplicas } from '../../core/write/ack-waiter';
 import { rejectionOf } from '../../core/write/put-rejection';
 import { halfOf, senderOf, toReal, type Half } from './half-message';
 import { decideLate, type FinalOutcome, type Outcome, type Resolution } from './outcome';
@@ -60,6 +61,7 @@ export class EndTransaction {
     private readonly deps: Pick<
       BrokerCore,
       | 'host'
+      | 'config'
       | 'publishers'
       | 'store'
       | 'queues'
@@ -248,7 +250,7 @@ export class EndTransaction {
   }
 
   private whenSafe(end: number, message: StoredMessage): Promise<Response> {
-    const waitForReplicas = propertyOf(message.properties, 'WAIT') !== 'false';
+    const waitForReplicas = waitsForReplicas(this.deps.config, message.properties);
     return new Promise((resolve) =>
       this.deps.acks.whenSafe(end, waitForReplicas, ({ code, remark }) =>
         resolve(remark === undefined ? { code } : { code, remark }),

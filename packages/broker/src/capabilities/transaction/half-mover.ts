@@ -1,3 +1,4 @@
+import { reservedHoursOf } from '@batonmq/broker-store/internals';
 import { decodeMessage, type StoredMessage } from '@batonmq/message';
 import { ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
@@ -60,7 +61,7 @@ export class HalfMover {
     const { deps, transactions } = this;
     const { store, topics } = deps;
     // A copy has a new store time, so only the born time keeps it from being moved forever. RocketMQ goes by it too.
-    const isExpired = message.bornTimestamp < store.expiryClock.nowMs() - this.options.fileReservedTime * HOUR_MS;
+    const isExpired = message.bornTimestamp < store.expiryClock.nowMs() - reservedHoursOf(this.options) * HOUR_MS;
     if (isForDeletedTopic(topics, half.realTopic, half.physicalOffset)) {
       transactions.ended(half, 'discard');
     } else if (isExpired) {

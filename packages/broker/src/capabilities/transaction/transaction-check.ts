@@ -1,4 +1,4 @@
-import { NotCached, dispatchTicks } from '@batonmq/broker-store/internals';
+import { NotCached, dispatchTicks, reservedHoursOf } from '@batonmq/broker-store/internals';
 import { codeOf, errorFields, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
@@ -34,7 +34,7 @@ export interface TransactionCheckOptions {
   readonly transactionCheckMax: number | undefined;
   readonly transactionCheckInterval: number;
   /** Hours. */
-  readonly fileReservedTime: number;
+  readonly fileReservedTime: number | undefined;
 }
 
 const SCANNED_PER_TICK = 4096;
@@ -189,10 +189,10 @@ export class TransactionCheck {
 
   /** Older than the retention. The time for all checks must have passed too, or a clock step would discard it. */
   private isExpired(half: Half, checks: Checks, now: Now): boolean {
-    const { fileReservedTime, transactionCheckMax = FREQUENT_CHECKS, transactionCheckInterval } = this.options;
+    const { transactionCheckMax = FREQUENT_CHECKS, transactionCheckInterval } = this.options;
     const observedMs = now.monotonicMs - checks.seenMs;
     return (
-      this.hasWaited(half, checks, fileReservedTime * 3_600_000, now) &&
+      this.hasWaited(half, checks, reservedHoursOf(this.options) * 3_600_000, now) &&
       observedMs > transactionCheckMax * transactionCheckInterval
     );
   }

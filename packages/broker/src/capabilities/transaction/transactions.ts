@@ -28,6 +28,7 @@ const declaration = { keys, requests: [Requests.EndTransaction, Requests.ResumeC
 type Core = Pick<
   BrokerCore,
   | 'host'
+  | 'config'
   | 'store'
   | 'role'
   | 'topics'

@@ -25,6 +25,12 @@ export interface TableDefinition<V> {
     /** @param logEnd the local log end before the request */
     rows(body: Json, logEnd: number): Rows;
   };
+  /**
+   * Leaves the table out of `Metadata.digest`. A release that lacks the table would otherwise take the files for edited,
+   * and so would the first start after an upgrade.
+   * @internal
+   */
+  readonly isOutsideDigest?: boolean;
   /** For rows that contain a log offset: lowers it after the log was truncated to `logEnd`. */
   rewind?(value: V, logEnd: number): V;
 }

@@ -1,21 +1,11 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { RETRY_PREFIX } from '@batonmq/message';
-import { isInternalGroup, type TopicReader } from '@batonmq/protocol';
+import { isInternalGroup } from '@batonmq/protocol';
 import type { BrokerCore } from '../core';
 import { MAX_REPORTED_LMQ_PAIRS, type ConsumerOffsets } from './consumer-offsets';
 
 /** Listed for all missing groups of one report together. No table limits their queues, because they have no offsets. */
 const MAX_UNSERVED_QUEUES = 50_000;
-
-interface BacklogOptions {
-  /**
-   * For checks before messages are given up. It lifts the limits on the size of a report, and adds the online groups
-   * that have not committed their first offset in a topic, and the queues that are written but not yet readable.
-   */
-  readonly isExhaustive?: boolean;
-  /** With `isExhaustive`: groups that count like online ones, because they read these topics on other brokers. */
-  readonly readersElsewhere?: readonly TopicReader[];
-}
 
 /**
  * Decides which topics count towards a group's lag, for statistics and metrics alike. Committed offsets alone do not
@@ -27,11 +17,9 @@ export class Backlogs {
   /** After `all`: the messages in the backlogs of missing groups that it had no room to list. */
   unlistedMessages = 0;
   /** How many more queues `unstartedQueues` may examine. */
-  private unstartedRoom: number;
-  private readonly isExhaustive: boolean;
+  private unstartedRoom = MAX_UNSERVED_QUEUES;
   private readonly subscribed = new Map<string, ReadonlySet<string>>();
   private readonly popped: ReadonlyMap<string, ReadonlySet<string>>;
-  private readonly readElsewhere = new Map<string, Set<string>>();
   private readonly unread = new Map<string, { queues: [queueId: number, offset: number][]; messages: number }>();
 
   constructor(
@@ -39,14 +27,8 @@ export class Backlogs {
       BrokerCore,
       'clients' | 'groups' | 'offsets' | 'queues' | 'store' | 'topics' | 'popSubscriptions'
     >,
-    { isExhaustive = false, readersElsewhere = [] }: BacklogOptions = {},
   ) {
-    this.isExhaustive = isExhaustive;
-    this.unstartedRoom = this.limit(MAX_UNSERVED_QUEUES);
     this.popped = core.popSubscriptions.poppedTopics();
-    for (const { group, topic } of readersElsewhere) {
-      this.readElsewhere.getOrInsertComputed(group, () => new Set()).add(topic);
-    }
   }
 
   /** False if the group's online members show that they will not advance its offsets in the topic. */
@@ -78,15 +60,15 @@ export class Backlogs {
    */
   *all({ withAllLmqs = false } = {}): ReturnType<ConsumerOffsets['all']> {
     const { clients, offsets, popSubscriptions } = this.core;
-    for (const { topic, group, queues } of offsets.all(withAllLmqs ? Infinity : this.limit(MAX_REPORTED_LMQ_PAIRS))) {
+    for (const { topic, group, queues } of offsets.all(withAllLmqs ? Infinity : MAX_REPORTED_LMQ_PAIRS)) {
       if (isInternalGroup(group) || !this.counts(topic, group)) continue;
       const unstarted = this.unstartedQueues(topic, group);
       yield { topic, group, queues: unstarted.length === 0 ? queues : [...queues, ...unstarted] };
     }
-    let room = this.limit(MAX_UNSERVED_QUEUES);
+    let room = MAX_UNSERVED_QUEUES;
     const online = Array.from(clients.reportedGroups(), ({ group }) => group);
     const popping = [...popSubscriptions.reportedGroups(), ...this.popped.keys()];
-    for (const group of new Set([...online, ...popping, ...this.readElsewhere.keys()])) {
+    for (const group of new Set([...online, ...popping])) {
       for (const topic of this.unservedTopics(group)) {
         const { queues, messages } = this.unreadIn(topic);
         if (queues.length > room) {
@@ -99,13 +81,8 @@ export class Backlogs {
     }
   }
 
-  private limit(forReports: number): number {
-    return this.isExhaustive ? Infinity : forReports;
-  }
-
   private queueCount(topic: string): number {
-    const { readQueueNums = 0, writeQueueNums = 0 } = this.core.topics.get(topic) ?? {};
-    return this.isExhaustive ? Math.max(readQueueNums, writeQueueNums) : readQueueNums;
+    return this.core.topics.get(topic)?.readQueueNums ?? 0;
   }
 
   /** The queues with messages in which a group has no offset, although it has one in other queues of the topic. */
@@ -134,24 +111,12 @@ export class Backlogs {
     return unread;
   }
 
-  /**
-   * The topics without offsets that online members subscribe to or try to pop. Reports have them only if this broker
-   * lacks the group.
-   */
+  /** The topics without offsets that online members subscribe to or try to pop, if this broker lacks the group. */
   private unservedTopics(group: string): string[] {
     const { groups, offsets } = this.core;
-    const isMissing = groups.get(group) === undefined;
-    if (!isMissing && !this.isExhaustive) return [];
-    const popped = this.popped.get(group) ?? [];
-    const wanted = new Set([...this.subscribedBy(group), ...popped, ...(this.readElsewhere.get(group) ?? [])]);
-    const unserved = [...wanted].filter((topic) => offsets.width(`${topic}@${group}`) === 0);
-    return isMissing ? unserved : unserved.filter((topic) => this.willCommit(topic, group));
-  }
-
-  /** Broadcasting groups and lite groups keep their progress elsewhere. */
-  private willCommit(topic: string, group: string): boolean {
-    const isLite = this.core.topics.get(topic)?.attributes['message.type'] === 'LITE';
-    return !isLite && !isInternalGroup(group) && this.counts(topic, group);
+    if (groups.get(group) !== undefined) return [];
+    const wanted = new Set([...this.subscribedBy(group), ...(this.popped.get(group) ?? [])]);
+    return [...wanted].filter((topic) => offsets.width(`${topic}@${group}`) === 0);
   }
 
   /**

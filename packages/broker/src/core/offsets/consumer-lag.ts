@@ -18,21 +18,8 @@ interface GroupQueue {
   readonly queueId: number;
 }
 
-/** How far a group has read one queue of the store. */
-export interface ReaderPosition extends GroupQueue {
-  /** The topic, or an LMQ that belongs to it. */
-  readonly queueName: string;
-  /** The first unread queue offset; undefined if the group does not read this queue. @throws NotCached */
-  readonly offset: () => number | undefined;
-  /** For a group without consumer offsets, while it is offline. */
-  readonly absence?: Absence | undefined;
-}
-
-/** A period in which a group is offline. Its positions move with retention, so they do not show what it has missed. */
-export interface Absence {
-  /** The lowest commit log offset at which it has been found to have an unread message. */
-  unreadFrom: number;
-}
+/** The first unread offset of each lite group that reads an LMQ. @throws NotCached */
+export type LiteReaders = (queueName: string) => Iterable<{ group: string; offset: number }>;
 
 /** What consumer offsets do not show about unordered pops, which move them at the delivery. Only a master knows it. */
 interface PopProgress {
@@ -53,8 +40,8 @@ interface PopProgress {
 export class ConsumerLag {
   /** Set by the pop capability. */
   pops: PopProgress | undefined;
-  /** For capabilities whose groups have no consumer offsets, so that `Backlogs` does not know them. */
-  readonly otherReaders: (() => Iterable<ReaderPosition>)[] = [];
+  /** Set by the capability of lite topics, whose groups have no consumer offsets. Call it once for each search. */
+  liteReaders: (() => LiteReaders | undefined) | undefined;
 
   constructor(private readonly core: ConsumerLagDeps) {}
 

@@ -25,6 +25,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   /** A takeover or restart as master that is in progress. */
   private change: Scope | undefined;
   /** The replica group's scope of the master role. */
+  isFileSizeFree = false;
   private mastership: Scope | undefined;
   private readonly offsetClamp: OffsetClamp;
   private readonly classicMaster: ClassicMasterWatch;
@@ -35,7 +36,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   constructor(
     private readonly core: BrokerCore,
     private readonly lifecycleHooks: readonly LifecycleHooks[],
-    readonly startOver: () => void,
+    readonly startOver: (fileSize?: number) => void,
     private readonly events: RoleEvents,
     readonly port: ClientListeners,
   ) {

@@ -1,22 +1,29 @@
+import { Fullness, reservedHoursOf } from '@batonmq/broker-store/internals';
 import { yieldToEventLoop } from '@batonmq/host/internals';
-import type { StoredMessage } from '@batonmq/message';
+import { DLQ_PREFIX, type StoredMessage } from '@batonmq/message';
 import { TOOLS_GROUP } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { readQueue } from '../../state/log-reader';
 import type { BrokerCore } from '../core';
-import type { ReaderPosition } from '../offsets/consumer-lag';
-import { deadLetterPositions } from '../offsets/reader-positions';
+import { NeedSearch, needsInLog } from '../owed/need-search';
 import { appendAgain, deadSinceMsOf } from '../records/dead-letter-copy';
+import type { DeletedMessages } from './deleted-messages';
 import type { Mover } from './mover';
-import { NOTHING_OWED, older, owedTo, type Owed } from './owed';
+import { holderOf } from './owed';
 
 const HOUR_MS = 3_600_000;
 
 /** The waiting letters of one queue, from queue offset `first` up to, but not including, `end`. */
 interface Letters {
-  readonly position: ReaderPosition;
+  readonly topic: string;
+  readonly queueId: number;
+  readonly group: string;
   readonly first: number;
   readonly end: number;
+}
+
+export function* deadLetterTopics({ topics }: BrokerCore): Generator<string> {
+  for (const topic of topics.keys()) if (topic.startsWith(DLQ_PREFIX)) yield topic;
 }
 
 /** Appends waiting dead letters to their queue again, so that the log file with the originals can be deleted. */
@@ -24,19 +31,10 @@ export class DeadLetterMover implements Mover {
   /** The last set of letters that was too large, so that it is not read again in each cleaning pass. */
   private refused = '';
 
-  constructor(private readonly core: BrokerCore) {}
-
-  /** The oldest waiting letter. @throws StoreError STORE_STOPPED; HostError */
-  async findOldest(): Promise<Owed> {
-    const { store, queues } = this.core;
-    let oldest = NOTHING_OWED;
-    if (queues.hasArchive) return oldest;
-    await store.reads.forEach(this.positions(), (position) => {
-      const offset = store.logOffsetOf(position.topic, position.queueId, position.offset() ?? 0);
-      oldest = older(oldest, owedTo(offset, 'dead-letters', position));
-    });
-    return oldest;
-  }
+  constructor(
+    private readonly core: BrokerCore,
+    private readonly deleted: DeletedMessages,
+  ) {}
 
   /**
    * Moves the waiting letters below a commit log offset, unless they are larger than `maxBytes` together.
@@ -44,38 +42,41 @@ export class DeadLetterMover implements Mover {
    * @throws StoreError STORE_STOPPED; HostError
    */
   async moveBelow(logOffset: number, maxBytes: number): Promise<boolean> {
-    const { store } = this.core;
+    const { core } = this;
     const all: Letters[] = [];
-    await store.reads.forEach(this.positions(), (position) => {
-      const { topic, queueId } = position;
-      const first = Math.max(position.offset() ?? 0, store.minOffsetInQueue(topic, queueId));
-      const end = store.queueOffsetAt(topic, queueId, logOffset);
-      if (first < end) all.push({ position, first, end });
-    });
+    const search = await NeedSearch.begin(core);
+    await search.forEach((queue) => {
+      const { topic, queueId } = queue;
+      const need = needsInLog(core, queue).find(({ kind }) => kind === 'dead-letters');
+      const end = core.store.queueOffsetAt(topic, queueId, logOffset);
+      if (need !== undefined && need.from < end) all.push({ topic, queueId, group: need.group, first: need.from, end });
+    }, deadLetterTopics(core));
 
-    const summary = `${logOffset} ${all.reduce((count, { first, end }) => count + end - first, 0)}`;
+    const expiryMs = this.expiryMs();
+    const count = all.reduce((sum, { first, end }) => sum + end - first, 0);
+    // Letters that expire meanwhile can make the rest small enough.
+    const summary = `${logOffset} ${count} ${Math.floor(expiryMs / HOUR_MS)}`;
     if (summary === this.refused) return false;
-    if (await this.exceed(all, maxBytes)) {
+    if (await this.exceed(all, expiryMs, maxBytes)) {
       this.refused = summary;
       return false;
     }
-    for (const letters of all) if (!(await this.move(letters))) return false;
+    for (const letters of all) if (!(await this.move(letters, expiryMs))) return false;
     return true;
   }
 
-  private *positions(): Generator<ReaderPosition> {
-    const { store } = this.core;
-    for (const position of deadLetterPositions(this.core)) {
-      const { topic, queueId } = position;
-      if (store.maxOffsetInQueue(topic, queueId) > store.minOffsetInQueue(topic, queueId)) yield position;
-    }
+  /** The letters that have been dead since before this time are not moved, and so are deleted with their file. */
+  private expiryMs(): number {
+    const { store, config } = this.core;
+    const keepsAll = config.fileReservedTime === undefined && store.fullness < Fullness.NEEDED;
+    return keepsAll ? -Infinity : store.expiryClock.nowMs() - reservedHoursOf(config) * HOUR_MS;
   }
 
-  private async exceed(all: readonly Letters[], maxBytes: number): Promise<boolean> {
+  private async exceed(all: readonly Letters[], expiryMs: number, maxBytes: number): Promise<boolean> {
     let bytes = 0;
     for (const letters of all) {
       for await (const { records } of this.read(letters)) {
-        for (const { totalSize } of records) bytes += totalSize;
+        for (const letter of records) if (deadSinceMsOf(letter) >= expiryMs) bytes += letter.totalSize;
         if (bytes > maxBytes) return true;
       }
     }
@@ -83,38 +84,39 @@ export class DeadLetterMover implements Mover {
   }
 
   /** A copy is as safe as a send before its original counts as handled, so a failover can only repeat a letter. */
-  private async move(letters: Letters): Promise<boolean> {
+  private async move(letters: Letters, expiryMs: number): Promise<boolean> {
     const { offsets, topics, role, locks, config } = this.core;
-    const { topic, queueId } = letters.position;
+    const { topic, queueId, group } = letters;
     const deletedAt = topics.deletedAt(topic);
     const isSameTopic = (): boolean => topics.get(topic) !== undefined && topics.deletedAt(topic) === deletedAt;
     let movedBelow = letters.first;
     for await (const { records, next } of this.read(letters)) {
       // A copy would bring back a letter that an operator is redriving or discarding now, or has since the search.
       const isInUse = locks.isHeld(TOOLS_GROUP, { topic, brokerName: config.brokerName, queueId });
-      if (isInUse || (letters.position.offset() ?? 0) > movedBelow || !isSameTopic()) return false;
-      const stored = await Promise.all(records.map((letter) => this.append(letter)));
+      if (isInUse || (offsets.query(topic, TOOLS_GROUP, queueId) ?? 0) > movedBelow || !isSameTopic()) return false;
+      const kept = records.filter((letter) => deadSinceMsOf(letter) >= expiryMs);
+      const stored = await Promise.all(kept.map((letter) => this.append(letter)));
       if (stored.includes(false) || !isSameTopic() || !role.isMaster) return false;
       movedBelow = next;
+      const holder = holderOf({ kind: 'dead-letters', group }, topic);
+      if (config.fileReservedTime === undefined) this.deleted.note([{ holder, isOwed: true, count: records.length - kept.length }]);
       offsets.commit(topic, TOOLS_GROUP, queueId, Math.max(next, offsets.query(topic, TOOLS_GROUP, queueId) ?? 0));
     }
     return movedBelow >= letters.end;
   }
 
-  /** @returns whether the letter is stored again, or has expired */
+  /** @returns whether the letter is stored again */
   private async append(letter: StoredMessage): Promise<boolean> {
-    const { store, config, internalProducer } = this.core;
-    if (deadSinceMsOf(letter) < store.expiryClock.nowMs() - config.fileReservedTime * HOUR_MS) return true;
-    return (await appendAgain(internalProducer, letter)).code === ResponseCode.SUCCESS;
+    return (await appendAgain(this.core.internalProducer, letter)).code === ResponseCode.SUCCESS;
   }
 
   /** Ends early at a damaged letter. */
-  private async *read({ position, first, end }: Letters): AsyncGenerator<ReturnType<typeof readQueue>> {
+  private async *read({ topic, queueId, first, end }: Letters): AsyncGenerator<ReturnType<typeof readQueue>> {
     const { store, host } = this.core;
     for (let offset = first; offset < end;) {
       const from = offset;
       const found = await store.reads.complete(() =>
-        readQueue(store, position.topic, position.queueId, from, end - from),
+        readQueue(store, topic, queueId, from, end - from),
       );
       if (found.next <= from) return;
       yield found;

@@ -1,11 +1,12 @@
+import { cleaningModeOf } from '@batonmq/broker-store/internals';
 import { brokerAddresses } from '@batonmq/config';
 import { shellWord } from '@batonmq/host/internals';
-import { RELEASE_COMMANDS, type SpaceHolder } from '@batonmq/protocol';
+import { RELEASE_COMMANDS, releaseValuesOf, type SpaceHolder } from '@batonmq/protocol';
 import type { BrokerSettings } from '../settings';
 
 /** The command that gives up the holder's messages, for a POSIX shell. */
 export function releaseCommand(config: BrokerSettings, holder: SpaceHolder): string {
-  const values: Record<string, string> = { ...holder, cluster: config.brokerClusterName };
+  const values: Record<string, string> = { ...releaseValuesOf(holder), brokerName: config.brokerName };
   const fill = (word: string): string => word.replace(/\{(\w+)\}/, (_, name: string) => values[name] ?? '');
   return ['mqadmin', ...RELEASE_COMMANDS[holder.kind].split(' ').map(fill).map(shellWord)].join(' ');
 }
@@ -28,7 +29,7 @@ function describe({ kind, group, topic, work }: SpaceHolder): string {
 
 /** Tells a producer why a full disk stays full, and what an operator can do. */
 export function explainFullDisk(config: BrokerSettings, holder: SpaceHolder | undefined): string {
-  if (config.cleanFileForciblyEnable === false) {
+  if (cleaningModeOf(config) === 'never') {
     const { address } = brokerAddresses(config);
     return `unexpired files are kept; free space, or shorten fileReservedTime and run mqadmin deleteExpiredCommitLog -b ${shellWord(address)}`;
   }
@@ -37,7 +38,5 @@ export function explainFullDisk(config: BrokerSettings, holder: SpaceHolder | un
   if (config.authorizationEnabled || config.aclEnable) {
     return 'unconsumed messages hold the oldest file; mqadmin doctor names them, and the command that gives them up';
   }
-  const givenUp =
-    holder.kind === 'pending' ? 'up the unread messages on all full disks, until you unset that key,' : 'them up';
-  return `${describe(holder)}, free space, or give ${givenUp} with: ${releaseCommand(config, holder)}`;
+  return `${describe(holder)}, free space, or give them up with: ${releaseCommand(config, holder)}`;
 }

@@ -1,75 +1,106 @@
-import type { BrokerCore } from '../core';
+import type { RetentionHold } from '@batonmq/broker-store';
 import { holdNameOf } from '../../state/state-runtime';
-import { DeadLetterMover } from './dead-letter-mover';
+import type { BrokerCore } from '../core';
+import { NeedSearch } from '../owed/need-search';
+import { DeadLetterMover, deadLetterTopics } from './dead-letter-mover';
+import type { DeletedMessages } from './deleted-messages';
 import type { Mover } from './mover';
-import { findOldestUnread } from './oldest-unread';
-import { NOTHING_OWED, older, owedTo, type Owed } from './owed';
+import { findOldestNeeds } from './oldest-needs';
+import { NOTHING_OWED, older, type Owed, type Release } from './owed';
 
 /** Of a log file. Moving more would write nearly as much as the deletion of the file frees. */
 const MOVABLE_SHARE = 0.25;
 
-interface Movable {
+/** Whether a hold keeps messages, and not the broker's own state. */
+export const mayBeGivenUp = (hold: RetentionHold): boolean =>
+  hold.isForDelivery === true || hold.yieldsToForcedCleaning === true;
+
+/** What keeps the log from some offset on. */
+interface Keeper {
   readonly owed: Owed;
-  readonly mover: Mover;
+  /** Undefined if its records stay where they are. */
+  readonly mover: Mover | undefined;
+  /** An operator has given up its records below this commit log offset. */
+  readonly givenUpBelow: number;
 }
 
 /** Finds what a master's log still owes, and moves the few records that alone keep an old file. */
 export class MasterRelease {
   private readonly deadLetters: DeadLetterMover;
 
-  constructor(private readonly core: BrokerCore) {
-    this.deadLetters = new DeadLetterMover(core);
+  constructor(
+    private readonly core: BrokerCore,
+    deleted: DeletedMessages,
+  ) {
+    this.deadLetters = new DeadLetterMover(core, deleted);
   }
 
   /**
-   * @param wantedOffset the end of the log files that a replica would like to delete. Above it, only unread messages
-   *   are looked for
-   * @param knowsMembers see `findOldestUnread`
+   * @param keptFrom the commit log offset below which the asking replica keeps no unread message
+   * @param wantedOffset the end of the log files that it needs for their space. Pending work is looked for, and
+   *   records are moved, only below it
    * @throws StoreError STORE_STOPPED; HostError
    */
-  async run(wantedOffset: number, knowsMembers: boolean): Promise<Owed> {
-    const { store, movers, config } = this.core;
-    const { log } = store;
+  async run(keptFrom: number, wantedOffset: number): Promise<Release> {
+    const { core } = this;
+    const { store } = core;
     // The search may miss what is dispatched while it runs.
     const searchedEnd = { offset: store.dispatchedOffset() };
-    const oldest = older(searchedEnd, await findOldestUnread(this.core, knowsMembers));
-    // An unread message does not keep a file that has expired here. A slave that has just started cannot tell that.
-    const unread = { ...oldest, offset: Math.max(oldest.offset, log.condition().unexpiredStart) };
-    if (wantedOffset <= log.minOffset()) return unread;
+    const search = await NeedSearch.begin(core);
+    const oldest = await findOldestNeeds(core, search, keptFrom);
+    const unread = older(searchedEnd, oldest.unread);
+    if (wantedOffset <= store.log.minOffset()) {
+      const owed = older(unread, oldest.letters);
+      // Unexpired letters are moved when their space is needed, so they are no reason for a warning.
+      const held = owed.offset < store.unexpiredStart ? owed : unread;
+      return { owedFrom: owed.offset, neededFrom: Math.min(owed.offset, oldest.unowedFrom), held };
+    }
 
-    const maxBytes = MOVABLE_SHARE * log.fileSize;
-    // Each round moves one kind of record out of one file.
-    for (let roundsLeft = (1 + movers.size) * config.deleteFileBatchMax; ; roundsLeft--) {
-      const letters = { owed: await this.deadLetters.findOldest(), mover: this.deadLetters };
+    const findKeepers = async (): Promise<Keeper[]> => {
+      const { letters } = await findOldestNeeds(core, search, keptFrom, deadLetterTopics(core));
       // The holds come last, because a message passes from a queue to a hold when it is popped.
-      const { movables, others } = await this.findHolds(wantedOffset);
-      const { owed: movable, mover } = movables.reduce((a, b) => (b.owed.offset < a.owed.offset ? b : a), letters);
-      const fileEnd = (Math.floor(movable.offset / log.fileSize) + 1) * log.fileSize;
-      if (fileEnd > Math.min(wantedOffset, unread.offset, others.offset) || roundsLeft <= 0) {
-        // Files are deleted whole, so what could be moved keeps no more than the fixed holder does.
-        const fixed = older(unread, others);
-        return roundsLeft > 0 ? fixed : older(fixed, { offset: movable.offset });
-      }
+      const holds = await this.findHolds(wantedOffset);
+      return [{ owed: unread, mover: undefined, givenUpBelow: 0 }, { owed: letters, mover: this.deadLetters, givenUpBelow: 0 }, ...holds];
+    };
+    const keepers = await this.moveBelow(wantedOffset, findKeepers);
+    const owedFrom = Math.min(...keepers.map(({ owed, givenUpBelow }) => Math.max(owed.offset, givenUpBelow)));
+    const neededFrom = Math.min(oldest.unowedFrom, ...keepers.map(({ owed }) => owed.offset));
+    return { owedFrom, neededFrom, held: oldestFixed(keepers) };
+  }
 
-      if (!(await mover.moveBelow(fileEnd, maxBytes))) return older(unread, movable);
+  /** Each round moves one kind of record out of one file. @returns what remains, without a mover if that has failed */
+  private async moveBelow(wantedOffset: number, findKeepers: () => Promise<Keeper[]>): Promise<Keeper[]> {
+    const { store, movers, config } = this.core;
+    const { fileSize } = store.log;
+    const failed = new Set<Mover | undefined>();
+    for (let roundsLeft = (1 + movers.size) * config.deleteFileBatchMax; ; roundsLeft--) {
+      const keepers = (await findKeepers()).map((one) => (failed.has(one.mover) ? { ...one, mover: undefined } : one));
+      const [next] = keepers.filter(({ mover }) => mover !== undefined).sort((a, b) => a.owed.offset - b.owed.offset);
+      const fileEnd = (Math.floor((next?.owed.offset ?? Infinity) / fileSize) + 1) * fileSize;
+      // Files are deleted whole, so what could be moved keeps no more than a fixed record in the same file does.
+      if (fileEnd > Math.min(wantedOffset, oldestFixed(keepers).offset) || roundsLeft <= 0) return keepers;
+      if ((await next?.mover?.moveBelow(fileEnd, MOVABLE_SHARE * fileSize)) !== true) failed.add(next?.mover);
     }
   }
 
   /** The broker's own pending work below a commit log offset. A slave that catches up may not know it yet. */
-  private async findHolds(logOffset: number): Promise<{ movables: Movable[]; others: Owed }> {
-    const { retention, reads } = this.core.store;
+  private async findHolds(logOffset: number): Promise<Keeper[]> {
+    const { store, givenUp } = this.core;
     const movers = new Map([...this.core.movers].map(([state, mover]) => [holdNameOf(state), mover]));
-    const movables: Movable[] = [];
-    let others = NOTHING_OWED;
-    for (const hold of await retention.findBelow(logOffset)) {
+    const keepers: Keeper[] = [];
+    for (const hold of await store.retention.findBelow(logOffset)) {
       if (hold.isForCopy === true) continue;
-      const offset = await reads.complete(() => hold.offset());
-      const mayGiveUp = hold.isForDelivery === true || hold.yieldsToForcedCleaning === true;
-      const owed = mayGiveUp ? owedTo(offset, 'pending', { work: hold.name }) : { offset };
-      const mover = movers.get(hold.name);
-      if (mover === undefined) others = older(others, owed);
-      else movables.push({ owed, mover });
+      const offset = await store.reads.complete(() => hold.offset());
+      const holder = mayBeGivenUp(hold) ? ({ kind: 'pending', group: '', topic: '', work: hold.name } as const) : undefined;
+      keepers.push({ owed: { offset, holder }, mover: movers.get(hold.name), givenUpBelow: givenUp.below('', hold.name) });
     }
-    return { movables, others };
+    return keepers;
   }
+}
+
+function oldestFixed(keepers: readonly Keeper[]): Owed {
+  return keepers
+    .filter(({ mover }) => mover === undefined)
+    .map(({ owed, givenUpBelow }) => ({ ...owed, offset: Math.max(owed.offset, givenUpBelow) }))
+    .reduce(older, NOTHING_OWED);
 }

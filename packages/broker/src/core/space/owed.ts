@@ -1,6 +1,8 @@
+import type { NeededLog } from '@batonmq/broker-store/internals';
 import type { SpaceHolder } from '@batonmq/protocol';
+import type { Need } from '../owed/needs';
 
-/** Where a part of the commit log begins that must not be deleted before it expires. */
+/** Where a part of the commit log begins that is owed to somebody. */
 export interface Owed {
   /** A commit log offset; Infinity if nothing is owed. */
   readonly offset: number;
@@ -8,11 +10,17 @@ export interface Owed {
   readonly holder?: SpaceHolder | undefined;
 }
 
+/** The result of a search of the log. */
+export interface Release extends NeededLog {
+  /** Who keeps the log from being deleted, if an operator should know. */
+  readonly held: Owed;
+}
+
 export const NOTHING_OWED: Owed = { offset: Infinity };
 
 export const older = (a: Owed, b: Owed): Owed => (b.offset < a.offset ? b : a);
 
-export function owedTo(offset: number, kind: SpaceHolder['kind'], names: Partial<SpaceHolder>): Owed {
-  const { group = '', topic = '', work = '' } = names;
-  return { offset, holder: { kind, group, topic, work } };
+/** The members of a broadcasting group are given up as a group. */
+export function holderOf({ kind, group }: Pick<Need, 'kind' | 'group'>, topic: string): SpaceHolder {
+  return { kind: kind === 'member' ? 'group' : kind, group, topic, work: '' };
 }

@@ -2,7 +2,7 @@ import type { Scope } from '@batonmq/host';
 import { Requests, decodeSpaceHolder } from '@batonmq/protocol';
 import { ResponseCode, decodeReply } from '@batonmq/remoting';
 import type { BrokerCore } from '../core';
-import type { Owed } from './owed';
+import type { Release } from './owed';
 
 /** The master examines every backlog, and may move records. */
 const TIMEOUT_MS = 30_000;
@@ -17,27 +17,32 @@ export class SlaveRelease {
     core.metadataSync.onOffsetsCopied(() => this.offsetsCopied());
   }
 
-  /** @param scope ends the wait for the offsets @throws RemotingError, RequestRejected */
-  async run(master: string, wantedOffset: number, scope: Scope): Promise<Owed> {
-    const { remoting } = this.core;
-    const response = await remoting.invoke(master, Requests.ReleaseLog.request({ wantedOffset }), TIMEOUT_MS);
+  /**
+   * For the offsets, see `Requests.ReleaseLog`.
+   * @param scope ends the wait for the consumer offsets
+   * @throws RemotingError, RequestRejected
+   */
+  async run(master: string, offsets: { keptFrom?: number; wantedOffset: number }, scope: Scope): Promise<Release> {
+    const { remoting, store } = this.core;
+    const response = await remoting.invoke(master, Requests.ReleaseLog.request(offsets), TIMEOUT_MS);
     if (response.code === ResponseCode.REQUEST_CODE_NOT_SUPPORTED) return this.keepWhatItHas(master);
 
-    const { owedFrom, holder } = decodeReply(Requests.ReleaseLog, response).body;
-    if (Math.min(owedFrom, wantedOffset) > this.core.store.log.minOffset()) await this.whenOffsetsAreCurrent(scope);
-    return { offset: owedFrom, holder: decodeSpaceHolder(holder) };
+    const { owedFrom, neededFrom = owedFrom, holder } = decodeReply(Requests.ReleaseLog, response).body;
+    if (Math.min(owedFrom, offsets.wantedOffset) > store.log.minOffset()) await this.whenOffsetsAreCurrent(scope);
+    return { owedFrom, neededFrom, held: { offset: owedFrom, holder: decodeSpaceHolder(holder) } };
   }
 
   /** RocketMQ does not tell what is unread, and deletes by its own rule. */
-  private async keepWhatItHas(master: string): Promise<Owed> {
+  private async keepWhatItHas(master: string): Promise<Release> {
     const request = Requests.GetBrokerRuntimeInfo.request({});
     const response = await this.core.remoting.invoke(master, request, TIMEOUT_MS);
     const { table } = decodeReply(Requests.GetBrokerRuntimeInfo, response).body;
-    return { offset: Number(table['commitLogMinOffset']) || 0 };
+    const offset = Number(table['commitLogMinOffset']) || 0;
+    return { owedFrom: offset, neededFrom: offset, held: { offset } };
   }
 
   /**
-   * After a failover, an offset from before the master's response would look as if its group had let messages expire.
+   * After a failover, an offset from before the master's response would be reported as a loss of messages.
    * A copy also waits for the log, and so for the records that the master has moved. The first may be too early.
    */
   private whenOffsetsAreCurrent(scope: Scope): Promise<void> {

@@ -1,4 +1,4 @@
-import { maskBadSectors } from '@batonmq/broker-store/internals';
+import { USUAL_LOG_FILE_BYTES, maskBadSectors } from '@batonmq/broker-store/internals';
 import { defaultsOf, type AnySchema, type ConfigSchema } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { MetricRegistry } from '@batonmq/metrics';
@@ -61,7 +61,8 @@ export interface Foundation {
 
 export function buildFoundation(given: Host, options: FoundationOptions): Foundation {
   const { ackSettings, catalog, extraKeys, checkNextStart, updatedKeys, hooks } = options;
-  const config = { ...options.config, ...ackSettings.effective };
+  const { mappedFileSizeCommitLog = USUAL_LOG_FILE_BYTES } = options.config;
+  const config = { ...options.config, ...ackSettings.effective, mappedFileSizeCommitLog };
   const files = config.enableControllerMode ? maskBadSectors(given.files, given.log) : given.files;
   const host = { ...given, files };
 

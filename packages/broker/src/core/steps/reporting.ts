@@ -1,16 +1,16 @@
 import { brokerAddresses } from '@batonmq/config';
 import { NameServerRegistration } from '../registration/name-server-registration';
 import { Symptoms } from '../symptoms/symptoms';
-import type { WithDerivedState } from './derived-state';
+import type { WithReaders } from './readers';
 
 /** What the broker tells name servers and operators about itself. */
-export interface WithReporting extends WithDerivedState {
+export interface WithReporting extends WithReaders {
   readonly registration: NameServerRegistration;
   /** Failing sends and waiting work, for `doctor` and the alerts. */
   readonly symptoms: Symptoms;
 }
 
-export function addReporting(earlier: WithDerivedState): WithReporting {
+export function addReporting(earlier: WithReaders): WithReporting {
   const { host, config, role, remoting, internalAddresses, group, topics } = earlier;
   const options = {
     ...config,

@@ -1,4 +1,4 @@
-import { requireKnownFormat } from '@batonmq/broker-store/internals';
+import { requireKnownFormat, reservedHoursOf } from '@batonmq/broker-store/internals';
 import { storePaths } from '@batonmq/config';
 import { HostError, codeOf, textOf } from '@batonmq/host';
 import { parentDirectory } from '@batonmq/host/internals';
@@ -33,7 +33,7 @@ export async function openStore(core: WithDerivedState, expiredLog: ExpiredLog |
   await discardLogIfDue(host, storePaths(config), {
     isExpired: expiredLog !== undefined,
     heldFrom: expiredLog?.heldFrom ?? 0,
-    reservedHours: config.fileReservedTime,
+    reservedHours: reservedHoursOf(config),
     wasJavas: store.wasJavas,
   });
   store.validate();
@@ -53,6 +53,15 @@ export async function openStore(core: WithDerivedState, expiredLog: ExpiredLog |
   store.fence(true);
   await store.start();
   if (store.wasJavas || metadata.isForeign) await core.state.importFiles();
+}
+
+/**
+ * Locks the store as `openStore` does, and finds the size of its log files for a broker whose keys do not set it.
+ * @throws StoreError; HaError HA_IDENTITY_MISMATCH; HostError
+ */
+export async function findLogFileSize(core: WithDerivedState): Promise<number> {
+  await claimDirectory(core);
+  return core.store.fittingLogFileSize();
 }
 
 /** Locks the store's directory, if it belongs to this broker and this release can read it. */

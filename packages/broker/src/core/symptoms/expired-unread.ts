@@ -5,7 +5,7 @@ import type { ConsumerLag } from '../offsets/consumer-lag';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets';
 import type { Queues } from '../read/queues';
 import type { BrokerRole } from '../role/role';
-import { isMarkGroup } from '../space/mark-groups';
+import { isMarkGroup } from '../owed/deleted-readers';
 import type { TopicTable } from '../topics/topic-table';
 
 /** Keeps a tick well below a millisecond. */

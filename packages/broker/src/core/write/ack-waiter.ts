@@ -1,3 +1,4 @@
+import { propertyOf } from '@batonmq/message';
 import { ResponseCode } from '@batonmq/remoting';
 
 export interface SendOutcome {
@@ -28,6 +29,10 @@ const STORE_FAILED: SendOutcome = {
   remark: 'service not available now: the store failed to write',
   stored: false,
 };
+
+/** `WAIT=false` counts only if the operator allows it, because rocketmq-spring up to 2.2.1 sets it by mistake. */
+export const waitsForReplicas = (config: { readonly allowWaitFalse: boolean }, properties: string): boolean =>
+  !config.allowWaitFalse || propertyOf(properties, 'WAIT') !== 'false';
 
 /** The store and replication operations that acknowledgements depend on. */
 export interface AckWaiterPorts {
@@ -67,9 +72,7 @@ export class AckWaiter {
     }
   }
 
-  /**
-   * Calls `done` with the outcome of the write. Pass false for WAIT=false messages, which skip the wait for replicas.
-   */
+  /** Calls `done` with the outcome of the write. */
   whenSafe(endOffset: number, waitForReplicas: boolean, done: (outcome: SendOutcome) => void): void {
     let disk: 'ok' | 'timeout' | 'failed' | undefined;
     let replicas: 'ok' | 'timeout' | 'not-master' | undefined = waitForReplicas ? undefined : 'ok';

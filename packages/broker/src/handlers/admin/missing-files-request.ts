@@ -1,7 +1,6 @@
 import { Requests, type MissingFiles } from '@batonmq/protocol';
 import type { BrokerCore } from '../../core/core';
-import type { ReaderPosition } from '../../core/offsets/consumer-lag';
-import { deadLetterPositions, readerPositions } from '../../core/offsets/reader-positions';
+import { NeedSearch, needsInLog } from '../../core/owed/need-search';
 
 /** The backlogs that a response names. Any further ones are only counted. */
 const MAX_NAMED_BACKLOGS = 5;
@@ -20,7 +19,7 @@ export function routeMissingFilesRequest(core: BrokerCore): void {
 }
 
 async function examine(core: BrokerCore, logStart: number, withUnread: boolean): Promise<MissingFiles> {
-  const { store, queues } = core;
+  const { store, queues, config } = core;
   const unexpiredFrom = await store.findMissingFiles(logStart);
   if (unexpiredFrom === undefined) return { unexpiredFiles: 0, neededFiles: 0, messages: [] };
 
@@ -29,43 +28,51 @@ async function examine(core: BrokerCore, logStart: number, withUnread: boolean):
   const heldFrom = await store.reads.complete(() => Math.min(...holds.map((hold) => hold.offset())));
   const pending = holds.map(({ name }) => `pending ${name}`);
 
-  // Every replica serves consumers from the archive, but delivers pending messages only from its own log.
-  const readFrom = queues.hasArchive ? logStart : unexpiredFrom;
-  const unread = withUnread && readFrom < logStart ? await describeUnread(core, readFrom, logStart) : [];
-
   const { log } = store;
+  const keptFrom = config.fileReservedTime === undefined ? log.minOffset() : unexpiredFrom;
+  const mustSearch = keptFrom < logStart && (withUnread || keptFrom < unexpiredFrom);
+  const { owedFrom = Infinity, backlogs = [] } = mustSearch ? await findOwed(core, keptFrom, logStart) : {};
+
   const filesFrom = (offset: number): number =>
     Math.ceil((logStart - Math.max(offset, log.minOffset())) / log.fileSize);
+  // Every replica serves consumers from the archive, but delivers pending messages only from its own log.
+  const readFrom = queues.hasArchive ? logStart : unexpiredFrom;
   return {
-    unexpiredFiles: filesFrom(unexpiredFrom),
-    neededFiles: filesFrom(Math.min(readFrom, heldFrom)),
-    messages: [...pending, ...unread],
+    unexpiredFiles: filesFrom(Math.min(unexpiredFrom, owedFrom)),
+    neededFiles: filesFrom(Math.min(readFrom, owedFrom, heldFrom)),
+    messages: [...pending, ...(withUnread ? backlogs : [])],
   };
 }
 
-/** The unread messages between two commit log offsets, by group and topic, the largest backlog first. */
-async function describeUnread(core: BrokerCore, from: number, to: number): Promise<string[]> {
+/**
+ * The owed messages between two commit log offsets.
+ * @returns the offset of the first one, and a phrase for each backlog, the largest first
+ */
+async function findOwed(core: BrokerCore, from: number, to: number): Promise<{ owedFrom: number; backlogs: string[] }> {
   const { store } = core;
   const counts = new Map<string, number>();
-  await store.reads.forEach(positionsInLog(core), ({ group, topic, queueName, queueId, offset }) => {
-    if (store.logOffsetOf(queueName, queueId, 0) >= to) return;
-    const next = offset();
-    if (next === undefined || store.logOffsetOf(queueName, queueId, next) >= to) return;
-    const first = Math.max(next, store.queueOffsetAt(queueName, queueId, from));
-    const count = store.queueOffsetAt(queueName, queueId, to) - first;
-    const backlog = `of group ${group} in ${topic}`;
-    if (count > 0) counts.set(backlog, (counts.get(backlog) ?? 0) + count);
+  let owedFrom = Infinity;
+  const search = await NeedSearch.begin(core);
+  await search.forEach((queue) => {
+    const { topic, queueName, queueId } = queue;
+    const needs = needsInLog(core, queue).filter(({ isOwed }) => isOwed);
+    const [oldest] = needs;
+    if (oldest === undefined || store.logOffsetOf(queueName, queueId, oldest.from) >= to) return;
+    const first = store.queueOffsetAt(queueName, queueId, from);
+    const end = store.queueOffsetAt(queueName, queueId, to);
+    if (first >= end) return;
+    owedFrom = Math.min(owedFrom, store.logOffsetOf(queueName, queueId, Math.max(oldest.from, first)));
+
+    // The members of a group need the same messages, and the first one needs the most.
+    for (const [group, [need]] of Map.groupBy(needs, (one) => one.group)) {
+      const count = end - Math.max(need?.from ?? end, first);
+      const backlog = group === '' ? `of ${topic}, which no group has read` : `of group ${group} in ${topic}`;
+      if (count > 0) counts.set(backlog, (counts.get(backlog) ?? 0) + count);
+    }
   });
 
   const largest = [...counts].sort(([, a], [, b]) => b - a).slice(0, MAX_NAMED_BACKLOGS);
   const named = largest.map(([backlog, count]) => `${count} unread ${count === 1 ? 'message' : 'messages'} ${backlog}`);
-  return counts.size > named.length ? [...named, `and others (${counts.size} backlogs in all)`] : named;
-}
-
-function* positionsInLog(core: BrokerCore): Generator<ReaderPosition> {
-  for (const position of readerPositions(core)) {
-    // A compacted queue has its own copy of its messages.
-    if (!core.queues.hasSource(position.queueName, position.queueId)) yield position;
-  }
-  yield* deadLetterPositions(core);
+  const others = counts.size > named.length ? [`and others (${counts.size} backlogs in all)`] : [];
+  return { owedFrom, backlogs: [...named, ...others] };
 }

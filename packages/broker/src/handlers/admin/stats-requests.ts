@@ -3,8 +3,7 @@ import { PAGE_ROWS, Requests, originalTopic, type QueueBacklog } from '@batonmq/
 import type { OwnTrend } from '../../core/symptoms/consumer-waits';
 import { RequestRejected, ResponseCode, type RequestHeader, type RequestRouter } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
-import { isMarkGroup } from '../../core/space/mark-groups';
-import { offlineBroadcasters } from '../../core/space/reader-marks';
+import { isMarkGroup } from '../../core/owed/deleted-readers';
 import { Backlogs } from '../../core/offsets/backlogs';
 import { ReportSize } from '../../core/offsets/report-size';
 import { UnfinishedReports } from '../../core/offsets/unfinished-reports';
@@ -161,7 +160,7 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
     const committed = offsets.groupsOf(topic).filter((group) => !isMarkGroup(group));
     const groupList = [...new Set([...online, ...proxied, ...committed])];
     if (!forResize) return reply({}, { groupList });
-    return reply({}, { groupList, offlineBroadcasters: offlineBroadcasters(deps, topic), movesDelayed: true });
+    return reply({}, { groupList, drainsQueues: true, movesDelayed: true });
   });
 
   router.handle(Requests.QueryTopicsByConsumer, ({ header: { group }, reply }) => {

@@ -56,6 +56,9 @@ export type PullDeps = ValidateDeps &
     | 'tenants'
     | 'budgets'
     | 'metadataLog'
+    | 'groupStarts'
+    | 'members'
+    | 'givenUp'
   >;
 
 /** Whether a pull has just arrived, has waited for uncached data to be loaded, or has been suspended. */
@@ -127,8 +130,7 @@ export class PullProcessor {
     }
 
     if (stage === 'new') {
-      // The group's lag must count even if its heartbeats do not name the topic.
-      deps.popSubscriptions.requested(pull.topic, pull.consumerGroup);
+      this.noteReader(pull, request, peer);
       // A pull commits only on arrival. After a wait, the commit could overwrite an offset reset.
       this.commitIfRequested(pull, request);
       if (this.coldPulls.isBusy && this.isCold(pull)) throw new NotLoaded(() => this.coldPulls.turn());
@@ -157,6 +159,18 @@ export class PullProcessor {
       return this.respondIfStillMaster(pull, request, peer, response);
     }
     return response;
+  }
+
+  private noteReader(pull: Pull, request: RemotingCommand, peer: Peer): void {
+    const { popSubscriptions, givenUp, members, groupStarts, limits } = this.deps;
+    const { topic, consumerGroup: group } = pull;
+    // The group's lag must count even if its heartbeats do not name the topic.
+    popSubscriptions.requested(topic, group);
+    givenUp.noteRead(topic, group);
+    const commits = (pull.sysFlag & COMMIT_FLAG) !== 0;
+    if (!commits) members.notePull(peer, pull);
+    const offset = commits ? pull.commitOffset : pull.queueOffset;
+    groupStarts.noteOffset(topic, group, pull.queueId, offset, () => limits.of(request));
   }
 
   private commitIfRequested(pull: Pull, request: RemotingCommand): void {

@@ -1,4 +1,4 @@
-import { DLQ_PREFIX, RETRY_PREFIX, propertyOf, topicNameProblem, withProperty } from '@batonmq/message';
+import { DLQ_PREFIX, RETRY_PREFIX, topicNameProblem, withProperty } from '@batonmq/message';
 import type { Requests } from '@batonmq/protocol';
 import { ResponseCode, type Incoming, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
@@ -6,10 +6,11 @@ import type { Charges } from '../../core/limits/table-limits';
 import { asPullRetry } from '../../core/read/retry-owner';
 import { ensureTopic, topicForSend } from '../../core/topics/create-topic';
 import { PERM_WRITE } from '../../core/topics/topic-config';
+import { waitsForReplicas } from '../../core/write/ack-waiter';
 
 export type ValidateDeps = Pick<
   BrokerCore,
-  'host' | 'config' | 'limits' | 'role' | 'topics' | 'groups' | 'locks' | 'acks'
+  'host' | 'config' | 'limits' | 'role' | 'topics' | 'groups' | 'locks' | 'acks' | 'removedQueues'
 >;
 
 export type Send = Incoming<typeof Requests.SendMessage>;
@@ -38,7 +39,7 @@ export function validateSend(deps: ValidateDeps, { header, request }: Send): Tar
   const target = targetOf(deps, header, request);
   if ('code' in target) return target;
   const unready = deps.acks.rejection();
-  if (unready !== undefined && propertyOf(header.properties, 'WAIT') !== 'false') return unready;
+  if (unready !== undefined && waitsForReplicas(deps.config, header.properties)) return unready;
   return target;
 }
 
@@ -67,14 +68,15 @@ function targetOf(deps: ValidateDeps, send: Send['header'], request: RemotingCom
   }
 
   const queues = Math.max(topic.readQueueNums, topic.writeQueueNums);
-  if (send.queueId >= queues) {
+  const wantedId = send.queueId < queues ? send.queueId : deps.removedQueues.substituteFor(topic, send.queueId);
+  if (wantedId === undefined) {
     return reject(
       ResponseCode.INVALID_PARAMETER,
       `request queueId ${send.queueId} is illegal, topic ${send.topic} has ${queues} queues`,
     );
   }
 
-  const queueId = send.queueId < 0 ? Math.floor(deps.host.random.next() * topic.writeQueueNums) : send.queueId;
+  const queueId = wantedId < 0 ? Math.floor(deps.host.random.next() * topic.writeQueueNums) : wantedId;
   const multiTag = topic.topicFilterType === 'MULTI_TAG';
   if (send.topic.startsWith(RETRY_PREFIX)) {
     return retryTargetOf(deps, send, deps.limits.of(request), queueId, multiTag);

@@ -4,7 +4,6 @@ import { ResponseCode, type Peer } from '@batonmq/remoting';
 import { Pool, type Payer } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../../core/core';
 import { FanOutQueue } from '../../../core/limits/fan-out-queue';
-import type { Absence } from '../../../core/offsets/consumer-lag';
 import { Cursors } from '../cursors/cursors';
 import { GroupRecords, checkNameLengths } from '../cursors/group-records';
 import type { LiteSettings } from '../settings';
@@ -28,7 +27,6 @@ export class MasterState {
   private readonly records: GroupRecords;
   private readonly sessions = new Map<string, GroupSession>();
   private readonly byParent = new Map<string, Set<GroupSession>>();
-  private readonly absences = new Map<string, Absence>();
   private readonly inheritedEnd: number;
   /** One message can wake any number of groups and clients. Users take turns, or parent topics if there is no user. */
   private readonly fanOut: FanOutQueue;
@@ -69,18 +67,6 @@ export class MasterState {
     return this.sessions.get(group);
   }
 
-  /** Undefined while the group has a consumer. Otherwise the same object, until a consumer's next request. */
-  absenceOf(group: string): Absence | undefined {
-    if ((this.sessions.get(group)?.clients.size ?? 0) > 0) return undefined;
-    const absence = this.absences.get(group) ?? { unreadFrom: Infinity };
-    this.absences.set(group, absence);
-    return absence;
-  }
-
-  endAbsence(group: string): void {
-    this.absences.delete(group);
-  }
-
   sessionsOf(parent?: string): Iterable<GroupSession> {
     return parent === undefined ? this.sessions.values() : (this.byParent.get(parent) ?? []);
   }
@@ -90,7 +76,6 @@ export class MasterState {
    * @throws RequestRejected; HostError
    */
   open(group: BoundGroup): GroupSession {
-    this.endAbsence(group.name);
     const known = this.sessions.get(group.name);
     if (known?.group.parent === group.parent && known.group.isWildcard === group.isWildcard) {
       return Object.assign(known, { group });

@@ -52,6 +52,10 @@ export interface PopRequestDeps {
   readonly orderInfo: Pick<OrderInfo, 'bytes' | 'bytesOf'>;
   /** Calls back once the log is as durable as a confirmed send up to `logEnd`, or with the reason why it is not. */
   readonly whenConfirmed: (logEnd: number, done: (problem?: string) => void) => void;
+  /** Called before each attempt to pop. It may give a new group its offsets. @throws NotCached */
+  readonly beforePop: (call: PopCall, charges: Charges) => void;
+  /** See `GroupStarts.whenSafe`. */
+  readonly whenStarted: (topic: string, group: string) => Promise<void> | undefined;
   readonly compile: CompileFilter;
   /** Counts delivered messages. */
   readonly traffic: Pick<BrokerCore['traffic'], 'out'>;
@@ -143,12 +147,22 @@ export class PopRequests {
 
   private handle(pop: Pop): Response | undefined {
     const { request, peer, header } = pop;
+    const response = this.popOrSuspend(pop);
+    const started = response && this.deps.whenStarted(header.topic, header.consumerGroup);
+    if (response === undefined || started === undefined) return response;
+    void started.then(() => peer.respond(request, response));
+    return undefined;
+  }
+
+  private popOrSuspend(pop: Pop): Response | undefined {
+    const { request, peer, header } = pop;
     const { topic, consumerGroup: group, queueId } = header;
     const { wake, ordered } = this.deps;
 
     const charges = this.deps.limits.of(request);
     const call = this.callOf(pop, charges);
     charges.offset(topic, group, queueId);
+    this.deps.beforePop(call, charges);
     const popped = call.order ? this.deps.topicPopper.pop(call) : this.popWithRetries(call, charges);
     const { logEnd } = ordered;
 

@@ -1,0 +1,158 @@
+import { fillingDisk } from './filling-disk';
+
+const DELETED = 'batonmq_storage_unread_deleted_total';
+const decline = (): never => {
+  throw new Error('declined');
+};
+
+describe('without fileReservedTime', () => {
+  it('consumed files expire on every replica, and unread messages and dead letters stay', async () => {
+    const at = await fillingDisk({ brokers: 2 });
+    await at.sendFiles(3);
+    await at.catchUp();
+    await at.send('declined');
+    await at.catchUp({ maxRetries: 0 }, decline);
+    const unread = await at.sendFiles(4);
+    await at.passDays();
+    expect(at.deletedFiles()).toEqual([3, 3]);
+    await expect(at.run(at.admin.brokers.deleteExpiredCommitLog(at.address))).rejects.toThrow('may be unread');
+
+    at.cluster.master!.kill();
+    expect(await at.catchUp()).toEqual(unread);
+    expect(await at.run(at.admin.deadLetters.count('billing'))).toBe(1);
+  });
+
+  it('expired owed messages go before sends would stop, and the log, doctor and a metric say whose', async () => {
+    const at = await fillingDisk({ traceLevel: 'warn' });
+    await at.cluster.createTopic('audit', 1);
+    await at.sendFiles(1, { topic: 'audit' });
+    await at.sendFiles(2);
+    await at.passDays();
+    const young = await at.sendFiles(3);
+    at.fillTo(80);
+    await at.pass();
+    expect([at.deletedFiles(), at.metric(DELETED)]).toEqual([[0], []]);
+
+    at.fillTo(87);
+    await at.pass();
+    const received = await at.catchUp();
+    expect(received.slice(-young.length)).toEqual(young);
+    const lost = 8 + young.length - received.length;
+    expect(lost).toBeGreaterThan(4);
+    expect(at.metric(DELETED)).toEqual(
+      expect.arrayContaining([
+        { labels: { holder: 'topic', consumer_group: '', topic: 'audit', is_owed: true }, value: 4 },
+        { labels: { holder: 'group', consumer_group: 'billing', topic: 'orders', is_owed: true }, value: lost },
+      ]),
+    );
+    expect(at.cluster.world.trace).toContainEqual(expect.stringMatching(/deleted owed messages.*billing/));
+    const { findings } = await at.run(at.admin.doctor({ gracePeriodMs: 0 }));
+    const { what } = findings.find(({ kind }) => kind === 'owed-deleted')!;
+    expect(what).toContain(`billing / orders (${lost}), audit (4)`);
+  });
+
+  it('a group that has lost expired messages is still owed the younger ones', async () => {
+    const at = await fillingDisk();
+    await at.sendFiles(2);
+    await at.passDays();
+    const young = await at.sendFiles(3);
+    at.fillTo(92);
+    await at.pass(120_000);
+    expect(await at.rejection()).toContain('the group billing has not read');
+    expect((await at.catchUp()).slice(-young.length)).toEqual(young);
+  });
+
+  it('a slave that has needed the space of owed messages goes on deleting, and is not chosen as master', async () => {
+    const at = await fillingDisk({ brokers: 3 });
+    const master = at.cluster.master!;
+    const [small, large] = at.cluster.brokers.filter((one) => one !== master);
+    await at.cluster.createTopic('audit', 1);
+    const audit = await at.sendFiles(2, { topic: 'audit' });
+    await at.sendFiles(1);
+    await at.passDays();
+    await at.sendFiles(3);
+    await at.catchUp();
+    at.fillTo(87, [small!]);
+    await at.pass();
+    const { log } = small!.service!.store;
+    expect(log.maxOffset() - log.minOffset()).toBeLessThan(log.fileSize);
+
+    at.fillTo(0);
+    await at.pass();
+    master.kill();
+    expect(await at.catchUp({ group: 'auditors', topic: 'audit' })).toEqual(audit);
+    expect(at.cluster.master).toBe(large);
+  });
+
+  it('a large disk takes sends and keeps owed messages for as long as a few GiB are free', async () => {
+    const at = await fillingDisk();
+    at.cluster.master!.machine.disk.capacityBytes = 200 * 2 ** 30;
+    await at.sendFiles(2);
+    await at.passDays();
+    at.fillTo(93);
+    await at.pass();
+    expect([await at.rejection(), at.deletedFiles()]).toEqual(['', [0]]);
+    const { findings } = await at.run(at.admin.doctor({ gracePeriodMs: 0 }));
+    expect(findings.filter(({ kind }) => kind.startsWith('disk-'))).toMatchObject([{ kind: 'disk-filling' }]);
+
+    await at.run(at.admin.brokers.updateConfig(at.address, 'diskSpaceWarningLevelRatio', '90'));
+    await at.pass();
+    expect(await at.rejection()).toContain('the disk is full');
+  });
+});
+
+describe('a broadcasting member', () => {
+  const member = { group: 'caches', topic: 'prices', broadcast: true, offsetFile: '/offsets.json' };
+
+  async function withAbsentMember() {
+    const at = await fillingDisk({ brokers: 2 });
+    await at.cluster.createTopic('prices', 1);
+    await at.sendFiles(2, { topic: 'prices' });
+    await at.catchUp(member);
+    await at.catchUp(member);
+    return { ...at, unread: await at.sendFiles(3, { topic: 'prices' }) };
+  }
+
+  it('finds its messages after an absence and a failover, although the disk has deleted what it had read', async () => {
+    const at = await withAbsentMember();
+    at.cluster.master!.start();
+    at.fillTo(87);
+    await at.pass(90_000);
+    expect(Math.min(...at.deletedFiles())).toBeGreaterThan(0);
+    expect(await at.catchUp(member)).toEqual(at.unread);
+  });
+
+  it('stops no send while it is away, and does not keep the replica group from being drained', async () => {
+    const at = await withAbsentMember();
+    expect(await at.run(at.admin.owedMessagesOf(at.address))).toMatchObject({
+      backlogs: [],
+      topicsWithoutReaders: [],
+      unowedBacklogs: [{ group: 'caches', topic: 'prices', count: at.unread.length }],
+    });
+    at.fillTo(90);
+    await at.pass();
+    expect([at.files(), await at.rejection()]).toEqual([[1, 1], '']);
+  });
+
+  it('is forgotten after 72 hours', async () => {
+    const at = await withAbsentMember();
+    await at.consume({ ...member, offsetFile: undefined, from: 'last' }, () => {});
+    await at.passDays();
+    await at.pass(70_000);
+    await at.sendFiles(2, { topic: 'prices' });
+    await at.pass();
+    at.fillTo(87);
+    await at.pass();
+    expect(at.files()).toEqual([1, 1]);
+  });
+
+  it('keeps what it has fetched but not finished', async () => {
+    const at = await fillingDisk();
+    await at.cluster.createTopic('prices', 1);
+    await at.consume({ ...member, from: 'first' }, () => new Promise(() => {}));
+    await at.sendFiles(3, { topic: 'prices' });
+    at.fillTo(87);
+    await at.pass();
+    expect(at.deletedFiles()).toEqual([0]);
+  });
+});

@@ -1,0 +1,209 @@
+import { copyString } from '@batonmq/host/internals';
+import type { Peer } from '@batonmq/remoting';
+import type { MetadataChange, MetadataTable } from '../metadata/metadata-table';
+import type { WithClients } from '../steps/clients';
+import { MemberPosition } from './member-position';
+import type { Reader } from './needs';
+
+const MINUTE_MS = 60_000;
+/** Every redeployed pod leaves an absent member. */
+const FORGET_MS = 72 * 60 * MINUTE_MS;
+/** A saved position may be this old. The next master then only keeps more than the member needs. */
+const SAVE_MOVED_MS = 10 * MINUTE_MS;
+const SAVE_IDLE_MS = 60 * MINUTE_MS;
+/** Heartbeats omit queues that were assigned by hand, so a recent pull shows a subscription too. */
+const RECENT_PULL_MS = 2 * MINUTE_MS;
+/** Pairs of member and queue, connected and saved each. */
+const MAX_POSITIONS = 500_000;
+const MAX_CHANGES_AT_ONCE = 250;
+const MAX_ID_LENGTH = 255;
+
+/** One member's positions in one topic. */
+export interface Member {
+  readonly group: string;
+  readonly positionIn: (queueId: number) => Pick<Reader, 'offset' | 'unfinishedFrom' | 'isAbsent'> | undefined;
+}
+
+interface Row {
+  /** Epoch ms. */
+  readonly seenMs: number;
+  /** By queue id. */
+  readonly queues: Readonly<Record<string, readonly [unfinishedFrom: number, offset: number]>>;
+}
+
+/** A member that has pulled from this master. Its times are monotonic. */
+interface Connected {
+  readonly topic: string;
+  readonly group: string;
+  readonly queues: Map<number, MemberPosition>;
+  readonly connectedMs: number;
+  peer: Peer;
+  pulledMs: number;
+  saveAtMs: number;
+}
+
+interface MemberPull {
+  readonly topic: string;
+  readonly consumerGroup: string;
+  readonly queueId: number;
+  readonly queueOffset: number;
+  readonly commitOffset: number;
+}
+
+type Deps = Pick<WithClients, 'host' | 'store' | 'role' | 'acks' | 'metadata' | 'metadataLog' | 'topics' | 'groups' | 'clients'>;
+
+/** @param key `topic@group@clientId` */
+function namesOf(key: string): { topic: string; group: string } {
+  const [topic = '', group = ''] = key.split('@', 2);
+  return { topic, group };
+}
+
+/**
+ * The members of broadcasting groups keep their offsets themselves, so only their pulls show what they need. The master
+ * follows those in memory, and saves them through the log now and then.
+ */
+export class BroadcastMembers {
+  private readonly table: MetadataTable<Row>;
+  private readonly savedPositions: () => number;
+  private readonly connected = new Map<string, Connected>();
+  private connectedPositions = 0;
+  private forgetAtMs = 0;
+
+  constructor(private readonly deps: Deps) {
+    const { metadata, topics, groups } = deps;
+    this.table = metadata.journaledTable<Row>('subscriptionGroup.json', {
+      name: 'batonBroadcastMembers',
+      isOutsideDigest: true,
+      parse: (value) => value as Row,
+    });
+    this.savedPositions = this.table.weigh(({ queues }) => Object.keys(queues).length);
+    topics.onDeleted((deleted, logOffset) => this.drop(({ topic }) => topic === deleted, logOffset));
+    groups.onDeleted((deleted, logOffset) => this.drop(({ group }) => group === deleted, logOffset));
+  }
+
+  /** Call for each valid pull that commits no offset. */
+  notePull(peer: Peer, { topic, consumerGroup: group, queueId, queueOffset, commitOffset }: MemberPull): void {
+    const { clients, role, store, host } = this.deps;
+    const state = clients.consumerGroup(group);
+    const clientId = state?.messageModel === 'BROADCASTING' ? state.connections.get(peer.id)?.clientId : undefined;
+    if (clientId === undefined || !role.isMaster) return;
+
+    const key = `${topic}@${group}@${clientId.slice(0, MAX_ID_LENGTH)}`;
+    const nowMs = host.clock.monotonicMs();
+    const offset = Math.max(0, Math.min(queueOffset, store.maxOffsetInQueue(topic, queueId)));
+    const position = this.connected.get(key)?.queues.get(queueId);
+    if (position === undefined && this.connectedPositions >= MAX_POSITIONS) return;
+
+    const member = this.connected.get(key) ?? this.connect(copyString(key), peer, nowMs);
+    member.peer = peer;
+    member.pulledMs = nowMs;
+    if (position?.offset !== offset) {
+      const isSavedTooHigh = position === undefined || offset < position.offset;
+      member.saveAtMs = Math.min(member.saveAtMs, nowMs + (isSavedTooHigh ? 0 : SAVE_MOVED_MS));
+    }
+    (position ?? this.addPosition(member, key, queueId, offset)).pulled(offset, commitOffset, nowMs);
+  }
+
+  /** All members, for one search. */
+  byTopic(): Map<string, Member[]> {
+    const members = new Map<string, Member[]>();
+    for (const key of new Set([...this.table.keys(), ...this.connected.keys()])) {
+      const { topic, group } = namesOf(key);
+      const connected = this.connected.get(key);
+      const saved = this.table.get(key)?.queues;
+      const isAbsent = connected === undefined || !this.isPresent(connected);
+      const positionIn: Member['positionIn'] = (queueId) => {
+        const current = connected?.queues.get(queueId);
+        if (current !== undefined) return { offset: current.offset, unfinishedFrom: current.unfinishedFrom, isAbsent };
+        const [unfinishedFrom = 0, offset] = saved?.[queueId] ?? [];
+        return offset === undefined ? undefined : { offset, unfinishedFrom, isAbsent: true };
+      };
+      members.getOrInsert(topic, []).push({ group, positionIn });
+    }
+    return members;
+  }
+
+  /** Forgets the members of a group in a topic, until each of them pulls again. @returns the changes to commit */
+  forget(topic: string, group: string): MetadataChange[] {
+    const prefix = `${topic}@${group}@`;
+    for (const key of this.connected.keys()) if (key.startsWith(prefix)) this.disconnect(key);
+    return this.table.keys().flatMap((key) => (key.startsWith(prefix) ? [this.table.change(key, undefined)] : []));
+  }
+
+  /** Call about once a second on the master. */
+  save(): void {
+    const { host, store, topics, groups, acks, metadataLog } = this.deps;
+    if ((this.connected.size === 0 && this.table.isEmpty) || acks.rejection() !== undefined) return;
+    const nowMs = host.clock.monotonicMs();
+    const seenMs = Math.floor(store.expiryClock.nowMs());
+    const due: [string, Connected][] = [];
+    for (const [key, member] of this.connected) {
+      const exists = topics.get(member.topic) !== undefined && groups.get(member.group) !== undefined;
+      if (!exists) this.disconnect(key);
+      else if (nowMs >= member.saveAtMs || !this.isPresent(member)) due.push([key, member]);
+      if (due.length >= MAX_CHANGES_AT_ONCE) break;
+    }
+
+    const changes = due.map(([key, { queues, connectedMs }]) => {
+      const pairs = [...queues].map(([id, { unfinishedFrom, offset }]) => [id, [unfinishedFrom, offset]] as const);
+      // A member that has just returned may not have pulled each of its queues yet.
+      const earlier = nowMs - connectedMs < RECENT_PULL_MS ? this.table.get(key)?.queues : undefined;
+      return this.table.change(key, { seenMs, queues: { ...earlier, ...Object.fromEntries(pairs) } });
+    });
+    if (!metadataLog.append([...this.forgotten(nowMs, seenMs), ...changes])) return;
+    for (const [key, member] of due) {
+      member.saveAtMs = nowMs + SAVE_IDLE_MS;
+      if (!this.isPresent(member)) this.disconnect(key);
+    }
+  }
+
+  /** Call when this broker is no longer master. */
+  disconnectAll(): void {
+    this.connected.clear();
+    this.connectedPositions = 0;
+  }
+
+  private connect(key: string, peer: Peer, nowMs: number): Connected {
+    const member = { ...namesOf(key), queues: new Map(), connectedMs: nowMs, peer, pulledMs: nowMs, saveAtMs: nowMs };
+    this.connected.set(key, member);
+    return member;
+  }
+
+  /** A member that has only changed its connection or its master still has the messages that it has fetched ahead. */
+  private addPosition(member: Connected, key: string, queueId: number, offset: number): MemberPosition {
+    const [unfinishedFrom = offset] = this.table.get(key)?.queues[queueId] ?? [];
+    const position = new MemberPosition(offset, unfinishedFrom, member.pulledMs);
+    member.queues.set(queueId, position);
+    this.connectedPositions += 1;
+    return position;
+  }
+
+  private disconnect(key: string): void {
+    this.connectedPositions -= this.connected.get(key)?.queues.size ?? 0;
+    this.connected.delete(key);
+  }
+
+  private isPresent({ topic, group, peer, pulledMs }: Connected): boolean {
+    const { clients, host } = this.deps;
+    const connection = clients.consumerGroup(group)?.connections.get(peer.id);
+    if (connection === undefined) return false;
+    return host.clock.monotonicMs() - pulledMs < RECENT_PULL_MS || connection.topics.includes(topic);
+  }
+
+  /** The changes that delete the members which have been away for too long, or for longest if there are too many. */
+  private forgotten(nowMs: number, seenMs: number): MetadataChange[] {
+    const isFull = this.savedPositions() > MAX_POSITIONS;
+    if (nowMs < this.forgetAtMs && !isFull) return [];
+    const absent = [...this.table.confirmed].filter(([key]) => !this.connected.has(key));
+    const due = isFull
+      ? absent.sort(([, a], [, b]) => a.seenMs - b.seenMs)
+      : absent.filter(([, row]) => seenMs - row.seenMs >= FORGET_MS);
+    this.forgetAtMs = due.length > MAX_CHANGES_AT_ONCE ? 0 : nowMs + MINUTE_MS;
+    return due.slice(0, MAX_CHANGES_AT_ONCE).map(([key]) => this.table.change(key, undefined));
+  }
+
+  private drop(matches: (names: { topic: string; group: string }) => boolean, logOffset: number): void {
+    for (const [key, member] of this.connected) if (matches(member)) this.disconnect(key);
+    for (const key of this.table.confirmed.keys()) if (matches(namesOf(key))) this.table.apply(key, null, logOffset);
+  }
+}

@@ -94,7 +94,7 @@ describe('groups that pull', () => {
     ];
     await at.ok(RequestCode.HEART_BEAT, {}, { clientID: 'member', consumerDataSet });
     expect(await waits()).toEqual(['1 billing Orders']);
-    expect(await owed()).toMatchObject({ broadcastingGroups: ['caches'], topicsWithoutReaders: [] });
+    expect(await owed()).toMatchObject({ topicsWithoutReaders: [] });
   });
 });
 
@@ -120,7 +120,7 @@ it('owes an offline group a topic that it has read only on another replica group
   await run(admin.groups.delete(a, 'nightly', true));
   expect(await waits(1000, a)).toEqual(DRAINED);
   await run(new Producer(client).send({ topic: 'reports', body: 'later', brokerName: A, queueId: 0 }));
-  expect(await waits(1000, a)).toEqual(['2 nightly reports']);
+  expect(await waits(1000, a)).toEqual(['1 nightly reports']);
   await run(admin.groups.delete(a, 'nightly', true));
 
   cluster.kill('broker-b-1');

@@ -59,6 +59,7 @@ export interface StoreOptions {
   readonly maxTransferBytesOnMessageInMemory?: number;
   readonly maxTransferCountOnMessageInMemory?: number;
   readonly maxTransferBytesOnMessageInDisk?: number;
+  /** Default 32, as for recent messages. `maxTransferBytesOnMessageInDisk` bounds the read. */
   readonly maxTransferCountOnMessageInDisk?: number;
   /** Percent of total memory. Records within this distance of the log end are assumed to be in the page cache. */
   readonly accessMessageInMemoryMaxRatio?: number;
@@ -111,7 +112,7 @@ const DEFAULTS = {
   maxTransferBytesOnMessageInMemory: 262_144,
   maxTransferCountOnMessageInMemory: 32,
   maxTransferBytesOnMessageInDisk: 65_536,
-  maxTransferCountOnMessageInDisk: 8,
+  maxTransferCountOnMessageInDisk: 32,
   accessMessageInMemoryMaxRatio: 40,
   maxFilterMessageSize: 16_000,
   maxMsgsNumBatch: 64,

@@ -1,11 +1,12 @@
-import { Producer } from '@batonmq/client';
+import { Producer, SimpleConsumer } from '@batonmq/client';
 import { allowErrorLogs } from '../../support/error-logs';
 import { fillingDisk } from './filling-disk';
 
 type Disk = Awaited<ReturnType<typeof fillingDisk>>;
 
 interface Holder {
-  readonly advice: string;
+  /** The commands that the rejections give, one after the other. */
+  readonly advice: readonly string[];
   /** Leaves messages that hold the log. */
   hold(at: Disk): Promise<unknown>;
   /** The advice covers only the messages that exist when it is followed. */
@@ -15,16 +16,16 @@ interface Holder {
 const toAudit = (at: Disk) => at.sendFiles(2, { topic: 'audit' });
 
 const HOLDERS: Record<string, Holder> = {
-  'a topic that nobody reads': { advice: '-t audit', hold: toAudit },
+  'a topic that nobody reads': { advice: ['-t audit'], hold: toAudit },
   'a group that has read once': {
-    advice: '-t audit -g test',
+    advice: ['-t audit -g test'],
     async hold(at) {
       if (at.master().core.groups.get('test') === undefined) await at.catchUp({ group: 'test', topic: 'audit' });
       await toAudit(at);
     },
   },
   'a broadcasting member that is stuck beside one that reads': {
-    advice: '-t audit -g caches',
+    advice: ['-t audit -g caches'],
     async hold(at) {
       const member = { group: 'caches', topic: 'audit', broadcast: true };
       if (at.master().core.groups.get('caches') === undefined) {
@@ -35,7 +36,7 @@ const HOLDERS: Record<string, Holder> = {
     },
   },
   'dead letters': {
-    advice: '-t %DLQ%strict',
+    advice: ['-t %DLQ%strict'],
     async hold(at) {
       await toAudit(at);
       await at.catchUp({ group: 'strict', topic: 'audit', maxRetries: 0 }, () => {
@@ -44,12 +45,26 @@ const HOLDERS: Record<string, Holder> = {
     },
   },
   'a delay level': {
-    advice: '--pending delayed-messages',
+    advice: ['--pending delayed-messages'],
     isOnce: true,
     hold: (at) => at.run(at.producer.send({ topic: 'orders', body: 'later', delayLevel: 18 })),
   },
+  'timers that are too many to move': {
+    advice: ['--pending timer-messages'],
+    isOnce: true,
+    hold: (at) => at.sendFiles(2, { delayMs: 86_400_000 }),
+  },
+  'a pop that is invisible for an hour': {
+    advice: ['--pending popped-messages'],
+    isOnce: true,
+    async hold(at) {
+      await at.run(at.producer.send({ topic: 'audit', body: 'a job' }));
+      const worker = new SimpleConsumer({ ...at.client, group: 'workers', topic: 'audit', invisibleMs: 3_600_000 });
+      expect(await at.run(worker.receive())).toHaveLength(1);
+    },
+  },
   'an orphaned transaction': {
-    advice: '--pending open-transactions',
+    advice: ['--pending open-transactions'],
     isOnce: true,
     async hold(at) {
       const producer = new Producer({ ...at.client, group: 'shop', checkTransaction: async () => 'unknown' });
@@ -60,7 +75,7 @@ const HOLDERS: Record<string, Holder> = {
 };
 
 it.each(Object.entries(HOLDERS))('the advice for %s frees every replica, and lasts', async (_name, holder) => {
-  allowErrorLogs(/deleting a commit log file with pending messages/);
+  allowErrorLogs(/deleting a commit log file with pending messages|half message expired/);
   const at = await fillingDisk({ brokers: 2 });
   await at.cluster.createTopic('audit', 1);
   const fill = async (): Promise<void> => {
@@ -71,8 +86,10 @@ it.each(Object.entries(HOLDERS))('the advice for %s frees every replica, and las
   };
   await holder.hold(at);
   await fill();
-  expect(await at.followAdvice()).toBe(holder.advice);
-  await at.pass();
+  for (const advice of holder.advice) {
+    expect(await at.followAdvice()).toBe(advice);
+    await at.pass();
+  }
   expect(at.files()).toEqual([1, 1]);
 
   at.fillTo(0);

@@ -137,6 +137,7 @@ describe('a broadcasting member', () => {
   it('is forgotten after 72 hours', async () => {
     const at = await withAbsentMember();
     await at.consume({ ...member, offsetFile: undefined, from: 'last' }, () => {});
+    await at.pass();
     await at.passDays();
     await at.pass(70_000);
     await at.sendFiles(2, { topic: 'prices' });

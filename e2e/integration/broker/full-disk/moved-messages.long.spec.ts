@@ -83,7 +83,7 @@ describe('dead letters', () => {
     await at.catchUp();
     at.fillTo(92);
     await at.pass();
-    expect(await at.rejection()).toContain("mqadmin deleteTopic -c DefaultCluster -t '%DLQ%billing'");
+    expect(await at.rejection()).toContain("mqadmin giveUpMessages -b broker-a -t '%DLQ%billing'");
     expect(await at.holders()).toMatchObject([{ kind: 'space-held-by-dead-letters', values: { group: 'billing' } }]);
 
     const redriven: string[] = [];

@@ -271,7 +271,7 @@ const readKeys = {
     live: true,
     doc: 'maximum bytes per pull of old messages',
   }),
-  maxTransferCountOnMessageInDisk: int(8, {
+  maxTransferCountOnMessageInDisk: int(32, {
     min: 1,
     unit: 'messages',
     live: true,

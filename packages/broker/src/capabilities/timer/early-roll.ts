@@ -69,7 +69,7 @@ export class EarlyRoll {
         this.reader.read((view) => {
           budget--;
           const node = { phy: view.phy, size: view.size, slotMs: view.slotMs, isMarker: isMarker(view) };
-          if (node.phy >= below || !isPending(progress, node)) return;
+          if (node.phy >= below || this.output.isDeleted(node.phy) || !isPending(progress, node)) return;
           nodes.push(node);
           this.bytes += node.size;
         }, budget);

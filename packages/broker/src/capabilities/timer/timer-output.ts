@@ -50,10 +50,15 @@ export class TimerOutput implements SlotPorts {
     return this.log.hasBudget;
   }
 
+  /** Whether the file with this commit log offset is gone. */
+  isDeleted(phy: number): boolean {
+    return phy < this.deps.store.log.minOffset();
+  }
+
   message(entry: TimerEntry, slotMs: number): StoredMessage | 'damaged' | undefined {
-    const { store, topics, host, counts } = this.deps;
+    const { topics, host, counts } = this.deps;
     const { phy } = entry;
-    const hasExpired = phy < store.log.minOffset();
+    const hasExpired = this.isDeleted(phy);
     const message = hasExpired ? undefined : this.read(phy);
     if (message === undefined && !hasExpired) return 'damaged';
     this.damagedSinceMs = undefined;

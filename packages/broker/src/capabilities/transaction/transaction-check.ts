@@ -197,6 +197,12 @@ export class TransactionCheck {
     );
   }
 
+  private endMissing(half: Half): 1 {
+    this.deps.host.log.error({ offset: half.offset }, 'half message expired from the commit log');
+    this.transactions.ended(half, 'discard');
+    return 1;
+  }
+
   /** @returns 1 if it read the log or checked permissions, which counts against the tick's budget; otherwise 0 */
   private examine(half: Half, checks: Checks, now: Now): number {
     const { store, host, clients, topics } = this.deps;
@@ -206,6 +212,8 @@ export class TransactionCheck {
     }
 
     const tooOld = this.isExpired(half, checks, now);
+    // It would otherwise hold all later files, although it can no longer be delivered.
+    if (half.physicalOffset < store.log.minOffset()) return this.endMissing(half);
     if (!tooOld && !this.hasWaited(half, checks, half.immunityMs ?? this.options.transactionTimeOut, now)) return 0;
     const step = nextStep(checks.count, this.roundNumber - (checks.lastRound ?? 0), this.options.transactionCheckMax);
     const shouldDiscard = tooOld || step === 'discard' || this.transactions.isDisplaced(half);
@@ -229,12 +237,7 @@ export class TransactionCheck {
     }
 
     const record = store.reads.attempt(() => store.recordAtTrustedOffset(half.physicalOffset));
-    if (record === undefined) {
-      if (!tooOld && half.physicalOffset >= store.log.minOffset()) return 1;
-      host.log.error({ offset: half.offset }, 'half message expired from the commit log');
-      this.transactions.ended(half, 'discard');
-      return 1;
-    }
+    if (record === undefined) return tooOld ? this.endMissing(half) : 1;
 
     this.tickBytes += record.length;
     const message = decodeMessage(record);

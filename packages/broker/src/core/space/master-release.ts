@@ -76,7 +76,8 @@ export class MasterRelease {
     for (let roundsLeft = (1 + movers.size) * config.deleteFileBatchMax; ; roundsLeft--) {
       const keepers = (await findKeepers()).map((one) => (failed.has(one.mover) ? { ...one, mover: undefined } : one));
       const [next] = keepers.filter(({ mover }) => mover !== undefined).sort((a, b) => a.owed.offset - b.owed.offset);
-      const fileEnd = (Math.floor((next?.owed.offset ?? Infinity) / fileSize) + 1) * fileSize;
+      // Work that was given up can still name a file that is gone. Its mover then only forgets it.
+      const fileEnd = Math.max(store.log.minOffset(), (Math.floor((next?.owed.offset ?? Infinity) / fileSize) + 1) * fileSize);
       // Files are deleted whole, so what could be moved keeps no more than a fixed record in the same file does.
       if (fileEnd > Math.min(wantedOffset, oldestFixed(keepers).offset) || roundsLeft <= 0) return keepers;
       if ((await next?.mover?.moveBelow(fileEnd, MOVABLE_SHARE * fileSize)) !== true) failed.add(next?.mover);
@@ -92,7 +93,10 @@ export class MasterRelease {
       if (hold.isForCopy === true) continue;
       const offset = await store.reads.complete(() => hold.offset());
       const holder = mayBeGivenUp(hold) ? ({ kind: 'pending', group: '', topic: '', work: hold.name } as const) : undefined;
-      keepers.push({ owed: { offset, holder }, mover: movers.get(hold.name), givenUpBelow: givenUp.below('', hold.name) });
+      const givenUpBelow = givenUp.below('', hold.name);
+      // A copy would be owed again.
+      const isGivenUp = offset >= store.log.minOffset() && offset < givenUpBelow;
+      keepers.push({ owed: { offset, holder }, mover: isGivenUp ? undefined : movers.get(hold.name), givenUpBelow });
     }
     return keepers;
   }

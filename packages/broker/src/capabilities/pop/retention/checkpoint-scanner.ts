@@ -38,7 +38,9 @@ export class CheckpointScanner {
 
   /** Commit log offset; Infinity if nothing is needed. Complete once `read` has returned true. */
   get needed(): number {
-    return [...this.needs.keys()].reduce((a, b) => Math.min(a, b), Infinity);
+    // A file that was deleted nevertheless must not hold the later ones.
+    const logStart = this.store.log.minOffset();
+    return [...this.needs.keys()].reduce((a, b) => (b < logStart ? a : Math.min(a, b)), Infinity);
   }
 
   /** Skips the checkpoints below a commit log offset. */

@@ -20,15 +20,19 @@ const DIGESTS = {
   [`${BROKER}/format-2-properties`]: '5849ddabc9c4cb36',
   [`${BROKER}/format-3`]: '038c1dafe2251c43',
   [`${BROKER}/format-3-properties`]: '5849ddabc9c4cb36',
+  [`${BROKER}/format-4`]: '5f4e9f616ff29b41',
+  [`${BROKER}/format-4-properties`]: '5fc5682e903110d4',
   [`${CONTROLLER}/format-1`]: 'ff5b34c5479cb5f5',
   [`${CONTROLLER}/format-1-2fa818a7`]: 'ffe6b6d02ecda009',
   [`${CONTROLLER}/format-1-4fe27e80`]: 'eaf067bda34e2924',
   [`${CONTROLLER}/format-1-7f600835`]: '5c89ddbd9e5d3f5a',
   [`${CONTROLLER}/format-2`]: '0126bfaac60b4743',
   [`${CONTROLLER}/format-3`]: 'ad5c7e8b28d541a5',
+  [`${CONTROLLER}/format-4`]: '27d48d1b0b163151',
   [`${ETCD}/format-1.json`]: '7795e29d1aa48cd2',
   [`${ETCD}/format-2.json`]: '7795e29d1aa48cd2',
   [`${ETCD}/format-3.json`]: '7795e29d1aa48cd2',
+  [`${ETCD}/format-4.json`]: '7795e29d1aa48cd2',
 };
 
 /** Covers the names and the contents of all files. */

@@ -35,7 +35,7 @@ tests:
   - name: a backlog that holds a filling disk fires an alert with the command that releases it
     interval: 1m
     input_series:
-      - series: 'batonmq_storage_held_bytes{instance="1",holder="group",consumer_group="billing",topic="orders",release="mqadmin resetOffsetByTime -g billing -t orders -s now"}'
+      - series: 'batonmq_storage_held_bytes{instance="1",holder="group",consumer_group="billing",topic="orders",release="mqadmin giveUpMessages -b broker-a -t orders -g billing"}'
         values: '2147483648x5'
     alert_rule_test:
       - eval_time: 2m
@@ -47,10 +47,35 @@ tests:
               holder: group
               consumer_group: billing
               topic: orders
-              release: mqadmin resetOffsetByTime -g billing -t orders -s now
+              release: mqadmin giveUpMessages -b broker-a -t orders -g billing
             exp_annotations:
               summary: '1 is low on space, and keeps 2GiB for group billing orders'
-              description: 'Sends stop when the disk is full. To give those messages up: mqadmin resetOffsetByTime -g billing -t orders -s now'
+              description: 'Sends stop when the disk is full. To give those messages up: mqadmin giveUpMessages -b broker-a -t orders -g billing'
+  - name: the first loss of owed messages fires an alert, and that of an absent broadcasting member does not
+    interval: 1m
+    input_series:
+      - series: 'batonmq_storage_unread_deleted_total{instance="1",holder="group",consumer_group="billing",topic="orders",is_owed="true"}'
+        values: '_ _ 48x90'
+      - series: 'batonmq_storage_unread_deleted_total{instance="1",holder="member",consumer_group="caches",topic="orders",is_owed="false"}'
+        values: '_ _ 48x90'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: BatonMQOwedMessagesDeleted
+        exp_alerts:
+          - exp_labels:
+              {
+                severity: critical,
+                instance: '1',
+                holder: group,
+                consumer_group: billing,
+                topic: orders,
+                is_owed: 'true',
+              }
+            exp_annotations:
+              summary: '1 has deleted expired messages for space that group billing orders had not read'
+      - eval_time: 80m
+        alertname: BatonMQOwedMessagesDeleted
+        exp_alerts: []
   - name: a proxy that fails sends of either protocol fires an alert, and a healthy one does not
     interval: 1m
     input_series:

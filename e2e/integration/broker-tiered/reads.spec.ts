@@ -293,6 +293,8 @@ describe('a consumer is not moved', () => {
 
   it('past new messages if it starts popping at the end while the object store is down', async () => {
     const { tiered, group } = await archived();
+    // A topic's first group would be owed the archived messages.
+    await pop(tiered, { consumerGroup: 'first' });
     await group.send('Orders', 1, {}, { body: 'm60' });
     tiered.bucket.fault = 'down';
     expect(bodiesOf(await pop(tiered, { initMode: '1' }))).toEqual(['m60']);

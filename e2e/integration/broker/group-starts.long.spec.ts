@@ -23,7 +23,9 @@ async function withOldQueues(brokerProperties = {}) {
   }
   /** Undefined if the client is left to decide. */
   async function ask(consumerGroup: string, queueId: number): Promise<number | undefined> {
-    const { code, fields } = await run(wire.call(RequestCode.QUERY_CONSUMER_OFFSET, { topic: 'orders', consumerGroup, queueId }));
+    const { code, fields } = await run(
+      wire.call(RequestCode.QUERY_CONSUMER_OFFSET, { topic: 'orders', consumerGroup, queueId }),
+    );
     expect([ResponseCode.SUCCESS, ResponseCode.QUERY_NOT_FOUND]).toContain(code);
     return code === ResponseCode.SUCCESS ? Number(fields['offset']) : undefined;
   }
@@ -34,7 +36,9 @@ async function withOldQueues(brokerProperties = {}) {
   }
   async function pop(consumerGroup: string, queueId = -1): Promise<number> {
     const fields = { consumerGroup, topic: 'orders', queueId, maxMsgNums: 32, invisibleTime: 60_000, initMode: 1 };
-    const { body } = await run(wire.call(RequestCode.POP_MESSAGE, { ...fields, pollTime: 0, bornTime: 0, order: false }));
+    const { body } = await run(
+      wire.call(RequestCode.POP_MESSAGE, { ...fields, pollTime: 0, bornTime: 0, order: false }),
+    );
     return String(body).split('a book').length - 1;
   }
   return { ...at, wire, send, join, ask, failOver, pop };
@@ -44,7 +48,12 @@ it("a topic's first group gets what has waited for it in every queue, and a late
   const at = await withOldQueues();
   await at.join('first');
   await at.join('later');
-  const starts = [await at.ask('first', 0), await at.ask('later', 1), await at.ask('first', 1), await at.ask('later', 0)];
+  const starts = [
+    await at.ask('first', 0),
+    await at.ask('later', 1),
+    await at.ask('first', 1),
+    await at.ask('later', 0),
+  ];
   expect(starts).toEqual([0, 2, 0, 3]);
 });
 

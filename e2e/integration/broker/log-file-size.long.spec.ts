@@ -5,7 +5,13 @@ const MIB = 2 ** 20;
 /** A group without `mappedFileSizeCommitLog`, whose first replica starts alone. */
 async function groupOn(volumesMib: readonly number[], options: Partial<SimulatedClusterOptions> = {}) {
   const brokerProperties = { mappedFileSizeCommitLog: undefined };
-  const cluster = new SimulatedCluster({ seed: 1, brokers: volumesMib.length, controllers: 1, brokerProperties, ...options });
+  const cluster = new SimulatedCluster({
+    seed: 1,
+    brokers: volumesMib.length,
+    controllers: 1,
+    brokerProperties,
+    ...options,
+  });
   for (const [index, mib] of volumesMib.entries()) cluster.brokers[index]!.machine.disk.capacityBytes = mib * MIB;
   const [first, ...others] = cluster.brokers;
   for (const node of cluster.nodes) if (!others.some((other) => other === node)) node.start();
@@ -14,7 +20,8 @@ async function groupOn(volumesMib: readonly number[], options: Partial<Simulated
   await cluster.createTopic('orders', 1);
   const sizes = () => cluster.brokers.map(({ service }) => service!.config.mappedFileSizeCommitLog / MIB);
   const ends = () => new Set(cluster.brokers.map(({ service }) => service?.store.log.maxOffset()));
-  const untilCopied = () => cluster.until('the log is copied', 120_000, () => cluster.isComplete() && ends().size === 1);
+  const untilCopied = () =>
+    cluster.until('the log is copied', 120_000, () => cluster.isComplete() && ends().size === 1);
   await untilCopied();
   return { cluster, sizes, untilCopied };
 }

@@ -15,7 +15,15 @@ interface Feature {
 }
 
 const HALF = { TRAN_MSG: 'true', PGROUP: 'shop' };
-const FIRST_PULL = { queueOffset: '0', maxMsgNums: '1', sysFlag: '4', commitOffset: '0', suspendTimeoutMillis: '0', subscription: '*', subVersion: '0' };
+const FIRST_PULL = {
+  queueOffset: '0',
+  maxMsgNums: '1',
+  sysFlag: '4',
+  commitOffset: '0',
+  suspendTimeoutMillis: '0',
+  subscription: '*',
+  subVersion: '0',
+};
 const COMMITTED = { consumerGroup: 'billing', topic: 'Orders', queueId: '0' };
 
 async function fill({ group }: StoredBroker, topic: string, attributes: string, ...bodies: string[]): Promise<void> {
@@ -222,7 +230,12 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
       await broker.run(admin.groups.save(address, { groupName: 'caches' }));
       const consumer = { groupName: 'caches', messageModel: 'BROADCASTING', consumeType: 'CONSUME_PASSIVELY' };
       await broker.must(RequestCode.HEART_BEAT, {}, { clientID: 'cache', consumerDataSet: [consumer] });
-      await broker.group.invoke(RequestCode.PULL_MESSAGE, { ...FIRST_PULL, consumerGroup: 'caches', topic: 'Shrinking', queueId: '1' });
+      await broker.group.invoke(RequestCode.PULL_MESSAGE, {
+        ...FIRST_PULL,
+        consumerGroup: 'caches',
+        topic: 'Shrinking',
+        queueId: '1',
+      });
       await broker.group.send('Shrinking', 1, {}, { body: 'unread', queueId: 1 });
       await broker.run(admin.createTopic(address, 'Shrinking', 1));
     },

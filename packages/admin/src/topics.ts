@@ -206,7 +206,11 @@ export class TopicAdmin {
   }
 
   /** Like `save`, in batches. */
-  async saveAll(address: string, topics: readonly TopicConfig[], options: { readonly allowsUnread?: boolean } = {}): Promise<void> {
+  async saveAll(
+    address: string,
+    topics: readonly TopicConfig[],
+    options: { readonly allowsUnread?: boolean } = {},
+  ): Promise<void> {
     const header = { allowsUnread: options.allowsUnread || undefined };
     for (const topicConfigList of inBatches(topics)) {
       const request = { ...Requests.UpdateAndCreateTopicList.request(header, { topicConfigList }), timeoutMs: 10_000 };

@@ -10,7 +10,13 @@ import type { ArrivalListener } from './dispatch/dispatcher';
 import { StoreError } from './errors';
 import type { Inheritance } from './inherited/inheritance';
 import type { LmqCatalog } from './lmq/lmq-catalog';
-import { type ResolvedOptions, type StoreOptions, UNSET_OPTIONS, resolveOptions, DYNAMIC_STORE_OPTIONS } from './options';
+import {
+  type ResolvedOptions,
+  type StoreOptions,
+  UNSET_OPTIONS,
+  resolveOptions,
+  DYNAMIC_STORE_OPTIONS,
+} from './options';
 import type { BatchInput, MessageInput, PutResult } from './put/messages';
 import { type QueueEnd, queueEndsBelow, restoreQueueEnd } from './queue/queue-ends';
 import type { TopicDirectories } from './queue/topic-directories';

@@ -17,7 +17,11 @@ async function onFillingDisk(percent = 87, hours = 0, options = {}): Promise<Fix
   });
   let aheadMs = 0;
   const clock = { monotonicMs: () => host.clock.monotonicMs(), wallMs: () => host.clock.wallMs() + aheadMs };
-  const fixture = await Fixture.open(tempRoot(), { cleanFileForciblyEnable: undefined, ...options }, { ...host, files, clock });
+  const fixture = await Fixture.open(
+    tempRoot(),
+    { cleanFileForciblyEnable: undefined, ...options },
+    { ...host, files, clock },
+  );
   for (let i = 0; i < 5; i++) await fixture.put(message('T', 0, Buffer.alloc(40_000)));
   usedPercent = percent;
   aheadMs = hours * 3_600_000;

@@ -147,4 +147,3 @@ it.each([
   await run(name, { ...input, allowsUnread: true });
   expect(queueResize.mock.calls).toMatchObject([[{ allowsUnread: false }], [{ allowsUnread: true }]]);
 });
-

@@ -86,10 +86,16 @@ export async function fillingDisk(options: Parameters<typeof clientFixture>[0] =
     async passDays(): Promise<void> {
       cluster.world.shiftWallClocks(DAYS_MS);
       // A step of the clock counts only after an hour.
-      for (const { service } of cluster.brokers) Object.assign(service!.store.expiryClock, { trustedOffsetMs: Infinity });
-      for (const { address } of cluster.brokers) await run(admin.brokers.deleteExpiredCommitLog(address)).catch(() => {});
+      for (const { service } of cluster.brokers)
+        {Object.assign(service!.store.expiryClock, { trustedOffsetMs: Infinity });}
+      for (const { address } of cluster.brokers)
+        {await run(admin.brokers.deleteExpiredCommitLog(address)).catch(() => {});}
     },
-    metric: (name: string) => [...(master().metrics.find((one) => one.name === name)!.read() as [])],
+    metric: (name: string) => [
+      ...(master()
+        .metrics.find((one) => one.name === name)!
+        .read() as []),
+    ],
     /** The findings of `doctor` about what holds the space. */
     holders: async () => {
       const { findings } = await run(admin.doctor({ gracePeriodMs: 0 }));

@@ -31,7 +31,10 @@ export const queueCounts: Workload = {
 
     const send = async (): Promise<boolean> => (await topic.send(topic.model.add())).ok;
     const resize = async (queues: number): Promise<boolean> => (await admin.createTopic(topic.name, queues)).ok;
-    context.produce(1000, async () => (await resize(QUEUES)) && (await send()) && (await send()) && (await resize(1)) && send());
+    context.produce(
+      1000,
+      async () => (await resize(QUEUES)) && (await send()) && (await send()) && (await resize(1)) && send(),
+    );
 
     context.eventually(async () => {
       await resize(1);

@@ -59,7 +59,9 @@ export class QueueResize {
     const { topicName: topic, readQueueNums, writeQueueNums } = after;
     const where = `${topic} at ${master.address}`;
     if (addsUnreadQueues(before, after)) {
-      return [`no consumer would read ${writeQueueNums - readQueueNums} of the ${writeQueueNums} write queues of ${where}`];
+      return [
+        `no consumer would read ${writeQueueNums - readQueueNums} of the ${writeQueueNums} write queues of ${where}`,
+      ];
     }
     if (!removesQueues(change)) return [];
     const risk = await this.riskOfRemoval(change).catch(

@@ -99,8 +99,11 @@ export class ClassicReplication implements ReplicaGroup {
       (slave) => this.isNeeded(slave),
     );
     this.plaintextPolicy = new PlaintextPolicy(host.network, remoting);
-    this.client = new ClassicClient(host, options, log, (ha) =>
-      this.plaintextPolicy.securityForClassic(ha, this.masterAddress),
+    this.client = new ClassicClient(
+      host,
+      options,
+      log,
+      (ha) => this.plaintextPolicy.securityForClassic(ha, this.masterAddress),
       (ha) => this.takesFileSize(remoting, ha),
     );
   }
@@ -234,7 +237,13 @@ export class ClassicReplication implements ReplicaGroup {
       return { code: ResponseCode.SUCCESS, header: Requests.ExchangeBrokerHaInfo.header.encode({ haTls: true }) };
     }
     const { haServerAddr: masterHaAddress, brokerAddr: masterAddress } = this.options;
-    const header = { masterHaAddress, masterAddress, masterFlushOffset: this.log.maxOffset(), commitLogFileSize: this.log.fileSize, haTls: true };
+    const header = {
+      masterHaAddress,
+      masterAddress,
+      masterFlushOffset: this.log.maxOffset(),
+      commitLogFileSize: this.log.fileSize,
+      haTls: true,
+    };
     return { code: ResponseCode.SUCCESS, header: Requests.ExchangeBrokerHaInfo.header.encode(header) };
   }
 

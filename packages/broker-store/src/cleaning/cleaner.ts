@@ -8,7 +8,14 @@ import { logDirectories, type ResolvedOptions } from '../options';
 import type { BatchQueue } from '../queue/batch-queue';
 import type { ConsumeQueue } from '../queue/consume-queue';
 import type { QueueTable } from '../queue/queue-table';
-import { cleaningModeOf, isDeleteHour, reservedHoursOf, verdictOf, type CleaningMode, type FileAge } from './clean-policy';
+import {
+  cleaningModeOf,
+  isDeleteHour,
+  reservedHoursOf,
+  verdictOf,
+  type CleaningMode,
+  type FileAge,
+} from './clean-policy';
 import { nextDiscarded } from './discarded-files';
 import { DiskGauge } from './disk-gauge';
 import { ExpiryClock } from './expiry-clock';
@@ -278,7 +285,9 @@ export class Cleaner {
         `${options.storePathRootDir}/compaction`,
       ]) {
         const isDue = (madeMs: number): boolean =>
-          madeMs <= expiryMs || this.log.isOutOfSpace || fullnessOf(files.diskUsage(directory), options) >= Fullness.SHORT;
+          madeMs <= expiryMs ||
+          this.log.isOutOfSpace ||
+          fullnessOf(files.diskUsage(directory), options) >= Fullness.SHORT;
         const next = (): string | undefined => (this.isStopped ? undefined : nextDiscarded(files, directory, isDue));
         for (let path = next(); path !== undefined; path = next()) {
           files.removeTree(path);
@@ -346,7 +355,8 @@ export class Cleaner {
           continue;
         }
         // An unexpired file is due only if its deletion is forced.
-        if (obstacle !== undefined) return isYoung && verdict !== 'delete' ? { deletedFiles } : { deletedFiles, obstacle };
+        if (obstacle !== undefined)
+          {return isYoung && verdict !== 'delete' ? { deletedFiles } : { deletedFiles, obstacle };}
 
         reportLoss?.();
         if (mayLose) needs = undefined;

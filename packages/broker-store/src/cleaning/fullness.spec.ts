@@ -58,18 +58,16 @@ it.each([
   expect(levelOf(1000, freeGib, UNSET)).toBe(level);
 });
 
-it.each([
-  UNSET,
-  SET,
-  { ...UNSET, diskSpaceWarningLevelRatio: 99 },
-  { ...UNSET, diskSpaceSufficientBytes: GIB },
-])('always leaves consumers room after sends have stopped: %j', (limits) => {
-  for (const totalGib of [1, 40, 1000, 20_000]) {
-    const levels = Array.from({ length: 400 }, (_, step) => levelOf(totalGib, totalGib * 0.97 ** step, limits));
-    expect(levels.filter((level) => level === 'FULL').length).toBeGreaterThan(20);
-    expect(levels.lastIndexOf('FULL')).toBeLessThan(levels.includes('EXHAUSTED') ? levels.indexOf('EXHAUSTED') : 400);
-  }
-});
+it.each([UNSET, SET, { ...UNSET, diskSpaceWarningLevelRatio: 99 }, { ...UNSET, diskSpaceSufficientBytes: GIB }])(
+  'always leaves consumers room after sends have stopped: %j',
+  (limits) => {
+    for (const totalGib of [1, 40, 1000, 20_000]) {
+      const levels = Array.from({ length: 400 }, (_, step) => levelOf(totalGib, totalGib * 0.97 ** step, limits));
+      expect(levels.filter((level) => level === 'FULL').length).toBeGreaterThan(20);
+      expect(levels.lastIndexOf('FULL')).toBeLessThan(levels.includes('EXHAUSTED') ? levels.indexOf('EXHAUSTED') : 400);
+    }
+  },
+);
 
 it('ignores the usage while a configured number of bytes is free', () => {
   const levels = [10, 11].map((gib) => levelOf(125, 10, { ...SET, diskSpaceSufficientBytes: gib * GIB }));

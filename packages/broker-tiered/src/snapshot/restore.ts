@@ -90,7 +90,12 @@ export async function restoreGroup(host: Host, options: RestoreOptions): Promise
   }
 }
 
-async function restore(host: Host, coreWith: (fileSize: number) => BrokerCore, bucket: Bucket, options: RestoreOptions): Promise<RestoreReport> {
+async function restore(
+  host: Host,
+  coreWith: (fileSize: number) => BrokerCore,
+  bucket: Bucket,
+  options: RestoreOptions,
+): Promise<RestoreReport> {
   const { config } = options;
   const load: LoadSnapshot = async (path) =>
     decodeSnapshot(host, path, await bucket.getFrames(path), config.tieredSnapshotSecret);

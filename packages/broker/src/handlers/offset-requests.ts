@@ -1,6 +1,12 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { Requests } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode, type RemotingCommand, type RequestRouter, type Response } from '@batonmq/remoting';
+import {
+  RequestRejected,
+  ResponseCode,
+  type RemotingCommand,
+  type RequestRouter,
+  type Response,
+} from '@batonmq/remoting';
 import type { BrokerCore } from '../core/core';
 import { isMarkGroup } from '../core/owed/deleted-readers';
 import type { StartOffset } from '../core/offsets/consumer-offsets';
@@ -71,7 +77,10 @@ function noOffset(deps: OffsetRequestDeps, queue: Omit<StartOffset, 'offset'>): 
     const isFromFirst = deps.clients.consumerGroup(group)?.consumeFromWhere === 'CONSUME_FROM_FIRST_OFFSET';
     deps.offsets.noteStart({ ...queue, offset: isFromFirst ? 0 : deps.store.maxOffsetInQueue(topic, queueId) });
   }
-  return new RequestRejected(ResponseCode.QUERY_NOT_FOUND, `the group ${group} has no offset for queue ${queueId} of ${topic}`);
+  return new RequestRejected(
+    ResponseCode.QUERY_NOT_FOUND,
+    `the group ${group} has no offset for queue ${queueId} of ${topic}`,
+  );
 }
 
 /**

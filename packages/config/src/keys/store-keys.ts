@@ -199,20 +199,22 @@ const cleaningKeys = {
     10,
     95,
   ),
-  diskSpaceCleanForciblyRatio: optional('85', clamped(
-    int(85, {
-      unit: '%',
-      live: true,
-      doc: 'disk usage above which unexpired files are deleted; see cleanFileForciblyEnable',
-    }),
-    30,
-    100,
-  )),
-  diskSpaceWarningLevelRatio: optional('90, and less than 4 GiB free', clamped(
-    int(90, { unit: '%', live: true, doc: 'disk usage above which sends are rejected' }),
-    35,
-    100,
-  )),
+  diskSpaceCleanForciblyRatio: optional(
+    '85',
+    clamped(
+      int(85, {
+        unit: '%',
+        live: true,
+        doc: 'disk usage above which unexpired files are deleted; see cleanFileForciblyEnable',
+      }),
+      30,
+      100,
+    ),
+  ),
+  diskSpaceWarningLevelRatio: optional(
+    '90, and less than 4 GiB free',
+    clamped(int(90, { unit: '%', live: true, doc: 'disk usage above which sends are rejected' }), 35, 100),
+  ),
   diskSpaceSufficientBytes: long(0, {
     min: 0,
     unit: 'B',

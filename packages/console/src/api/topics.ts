@@ -80,7 +80,9 @@ export const topicActions = {
       const expansion = admin.topicExpansion();
       const steps = (): string => [...expansion.remaining, ...expansion.warnings].join('; ');
       await applyToEach(missing, (master) =>
-        expansion.apply(master, [wanted], ([topic = wanted]) => admin.topics.save(master.address, topic, { allowsUnread })),
+        expansion.apply(master, [wanted], ([topic = wanted]) =>
+          admin.topics.save(master.address, topic, { allowsUnread }),
+        ),
       ).catch((cause: unknown) => {
         throw steps() === '' ? cause : new ConsoleError('CLUSTER_ERROR', `${textOf(cause)}; ${steps()}`, { cause });
       });

@@ -46,5 +46,7 @@ function describe(whose: Whose): string {
   if ('pending' in whose) return `the pending ${whose.pending.replaceAll('-', ' ')}`;
   const { topic, group } = whose;
   if (group !== undefined) return `the unread messages of the group ${group} in ${topic}`;
-  return topic.startsWith(DLQ_PREFIX) ? `the letters of ${topic}` : `the messages of ${topic} that wait for a first group`;
+  return topic.startsWith(DLQ_PREFIX)
+    ? `the letters of ${topic}`
+    : `the messages of ${topic} that wait for a first group`;
 }

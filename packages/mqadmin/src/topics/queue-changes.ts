@@ -29,7 +29,10 @@ export async function checkQueueCounts(
 }
 
 /** Tells the operator why a master has more read queues than were asked for. */
-export async function printDraining({ admin, printNote }: Context, { master, before, after }: QueueChange): Promise<void> {
+export async function printDraining(
+  { admin, printNote }: Context,
+  { master, before, after }: QueueChange,
+): Promise<void> {
   if (after.readQueueNums >= (before?.readQueueNums ?? 0)) return;
   // The change itself has succeeded, whether or not this can be read.
   const stored = await admin.topics.config(master.address, after.topicName).catch(() => after);

@@ -78,7 +78,9 @@ export const updateTopic = clusterChange({
         attributes: withMessageType(attributes, type),
       };
 
-      await expansion.apply(master, [config], ([settings = config]) => admin.topics.save(address, settings, { allowsUnread }));
+      await expansion.apply(master, [config], ([settings = config]) =>
+        admin.topics.save(address, settings, { allowsUnread }),
+      );
       if (writeQueues !== undefined) resized.set(brokerName, config);
       await printDraining(context, await plan);
       return { brokerName, config };
@@ -147,7 +149,9 @@ export const updateTopicList = clusterChange({
 
     await changeEach(steps, async ({ plan, ...master }) => {
       const wanted = (await plan).map(({ after }) => after);
-      await expansion.apply(master, wanted, (settings) => admin.topics.saveAll(master.address, settings, { allowsUnread }));
+      await expansion.apply(master, wanted, (settings) =>
+        admin.topics.saveAll(master.address, settings, { allowsUnread }),
+      );
       changed.push(master.brokerName);
       await mapLimited(await plan, (change) => printDraining(context, change));
     }).finally(async () => {

@@ -31,5 +31,7 @@ export const deletedForSpace: Check = ({ brokers }) =>
       counts.set(whose, (counts.get(whose) ?? 0) + count);
     }
     const losses = [...counts].sort(([, a], [, b]) => b - a).map(([whose, count]) => `${whose} (${count})`);
-    return losses.length === 0 ? [] : [finding('owed-deleted', `deleted messages of ${name}`, { name, losses: shortList(losses) })];
+    return losses.length === 0
+      ? []
+      : [finding('owed-deleted', `deleted messages of ${name}`, { name, losses: shortList(losses) })];
   });

@@ -9,8 +9,7 @@ export const SPACE_KINDS = {
   'space-held-by-group': {
     ...HELD,
     what: 'the unread messages of group {group} in {topic} hold the old log files of {address}',
-    remedy:
-      'start its consumers, or let them catch up; to give those messages up: {$giveUpBacklog}',
+    remedy: 'start its consumers, or let them catch up; to give those messages up: {$giveUpBacklog}',
   },
   'space-held-by-lite-group': {
     ...HELD,
@@ -30,8 +29,7 @@ export const SPACE_KINDS = {
   'space-held-by-pending': {
     ...HELD,
     what: 'pending {work} hold the oldest log file of {address}',
-    remedy:
-      'wait for them, or enlarge the disk; to give them up: {$giveUpPending}',
+    remedy: 'wait for them, or enlarge the disk; to give them up: {$giveUpPending}',
   },
   'owed-deleted': {
     severity: 'major',

@@ -34,7 +34,10 @@ import { Reviver } from './revive/reviver';
 /** The broker services that pop depends on. */
 export interface PopDeps
   extends
-    Pick<PopRequestDeps, 'compile' | 'traffic' | 'consumeHooks' | 'whenConfirmed' | 'loadWaits' | 'beforePop' | 'whenStarted'>,
+    Pick<
+      PopRequestDeps,
+      'compile' | 'traffic' | 'consumeHooks' | 'whenConfirmed' | 'loadWaits' | 'beforePop' | 'whenStarted'
+    >,
     Pick<RedeliveryDeps, 'redeliveries'>,
     Pick<OrderInfoDeps, 'state' | 'orderFile'> {
   readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'log' | 'checksums' | 'limits'>;

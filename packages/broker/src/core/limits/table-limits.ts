@@ -75,13 +75,9 @@ export class TableLimits {
 
     // Queues that are removed from a topic keep their messages, and delayed ones can still arrive.
     const widest = new Map<string, number>();
-    this.topicCharges.push((_user, wanted) => {
-      for (const topic of wanted) {
-        const before = topics.get(topic.topicName);
-        if (before && queueCount(before) > Math.max(queueCount(topic), widest.get(topic.topicName) ?? 0)) {
-          widest.set(before.topicName, queueCount(before));
-        }
-      }
+    topics.table.onChange(({ key, value, previous }) => {
+      const had = queueCount(previous);
+      if (value !== undefined && had > Math.max(queueCount(value), widest.get(key) ?? 0)) widest.set(key, had);
     });
     topics.onDeleted((name) => widest.delete(name));
 

@@ -220,7 +220,9 @@ export class Metadata {
 
   /** A hash of all tables, in hex. */
   get digest(): string {
-    const digests = [...this.tables.values()].flatMap(({ definition, digest }) => (definition.isOutsideDigest ? [] : digest)).join();
+    const digests = [...this.tables.values()]
+      .flatMap(({ definition, digest }) => (definition.isOutsideDigest ? [] : digest))
+      .join();
     return this.host.checksums.crc32(Buffer.from(digests)).toString(16);
   }
 

@@ -105,9 +105,11 @@ export class GroupStarts {
     if (!offsetChanges.start(starts) || acks.rejection() !== undefined) return;
     const keys = new Set(starts.map(({ topic, group }) => `${topic}@${group}`));
     // After an error, RocketMQ 4's clients would start at the end. So even an unconfirmed start is the better answer.
-    const safe = new Promise<void>((resolve) => acks.whenSafe(store.log.maxOffset(), true, () => resolve())).then(() => {
-      for (const key of keys) if (this.unconfirmed.get(key) === safe) this.unconfirmed.delete(key);
-    });
+    const safe = new Promise<void>((resolve) => acks.whenSafe(store.log.maxOffset(), true, () => resolve())).then(
+      () => {
+        for (const key of keys) if (this.unconfirmed.get(key) === safe) this.unconfirmed.delete(key);
+      },
+    );
     for (const key of keys) this.unconfirmed.set(key, safe);
   }
 
@@ -146,7 +148,12 @@ export class GroupStarts {
   }
 
   /** @throws NotCached */
-  private startIn(topic: string, queueId: number, wish: StartWish, awaitedFrom: number | undefined): number | undefined {
+  private startIn(
+    topic: string,
+    queueId: number,
+    wish: StartWish,
+    awaitedFrom: number | undefined,
+  ): number | undefined {
     const { queues } = this.deps;
     const first = Math.max(0, queues.minOffsetInQueue(topic, queueId));
     const isYoung = (): boolean => first === 0 && !queues.isCold(topic, queueId, 0);

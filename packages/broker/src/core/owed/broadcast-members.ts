@@ -50,7 +50,10 @@ interface MemberPull {
   readonly commitOffset: number;
 }
 
-type Deps = Pick<WithClients, 'host' | 'store' | 'role' | 'acks' | 'metadata' | 'metadataLog' | 'topics' | 'groups' | 'clients'>;
+type Deps = Pick<
+  WithClients,
+  'host' | 'store' | 'role' | 'acks' | 'metadata' | 'metadataLog' | 'topics' | 'groups' | 'clients'
+>;
 
 /** @param key `topic@group@clientId` */
 function namesOf(key: string): { topic: string; group: string } {

@@ -35,7 +35,9 @@ export class GivenUp {
       poll: { code: RequestCode.GET_ALL_TOPIC_CONFIG, rows: () => [] },
     });
     topics.onDeleted((deleted, logOffset) => this.drop(({ topic }) => topic === deleted, logOffset));
-    groups.onDeleted((deleted, logOffset) => this.drop(({ topic, group }) => topic !== '' && group === deleted, logOffset));
+    groups.onDeleted((deleted, logOffset) =>
+      this.drop(({ topic, group }) => topic !== '' && group === deleted, logOffset),
+    );
     // An operator who moves a group wants it to get the messages from there on.
     offsets.onReset(({ topic, group, logOffset }) => this.table.apply(keyOf(topic, group), null, logOffset));
   }

@@ -14,7 +14,11 @@ it.each<[string, Partial<QueueFacts>, string[]]>([
   ['nobody reads it', {}, ['topic  10-20 owed']],
   ['it has only copies', { waiting: undefined }, []],
   ['its last group was deleted', { waiting: { ...UNREAD, offset: 15 } }, ['topic  15-20 owed']],
-  ['groups read it', { readers: [reader('a', 18), reader('b', 3), reader('c', 20)] }, ['group b 10-20 owed', 'group a 18-20 owed']],
+  [
+    'groups read it',
+    { readers: [reader('a', 18), reader('b', 3), reader('c', 20)] },
+    ['group b 10-20 owed', 'group a 18-20 owed'],
+  ],
   ['its only group is given up', { readers: [reader('a', 12, { givenUpBelow: Infinity })] }, []],
   ['a group reads again', { readers: [reader('a', 12, { givenUpBelow: 16 })] }, ['group a 16-20 owed']],
   ['a group has popped', { readers: [reader('a', 20, { unfinishedFrom: 14 })] }, ['group a 14-20 owed received']],
@@ -24,7 +28,11 @@ it.each<[string, Partial<QueueFacts>, string[]]>([
     ['member a 14-18 received', 'member a 18-20 owed'],
   ],
   ['a member is absent', { readers: [reader('a', 18, { kind: 'member', isAbsent: true })] }, ['member a 18-20']],
-  ['a group has read its dead letters', { waiting: LETTERS, readers: [reader('alerts', 20)] }, ['dead-letters billing 12-20 owed']],
+  [
+    'a group has read its dead letters',
+    { waiting: LETTERS, readers: [reader('alerts', 20)] },
+    ['dead-letters billing 12-20 owed'],
+  ],
   ['it has traces', { isDiagnostic: true, readers: [reader('a', 18)] }, ['group a 18-20']],
 ])('a queue with the messages 10 to 19, if %s', (_name, facts, expected) => {
   const needs = needsOf({ first: 10, end: 20, readers: [], waiting: UNREAD, isDiagnostic: false, ...facts });

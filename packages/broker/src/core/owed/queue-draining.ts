@@ -46,7 +46,8 @@ export class QueueDraining {
 
     // The search sees neither a send that is still being replicated, nor one that has arrived meanwhile.
     const hasArrivals = queueIds.some((queueId, at) => store.recoveredEndOfQueue(topicName, queueId) !== ends[at]);
-    const isCurrent = role.epoch === epoch && topics.get(topicName) === topic && removedQueues.drainingFrom(topic) === first;
+    const isCurrent =
+      role.epoch === epoch && topics.get(topicName) === topic && removedQueues.drainingFrom(topic) === first;
     if (isNeeded || hasArrivals || !isCurrent || acks.rejection() !== undefined) return;
     topics.put({ ...topic, readQueueNums: first });
     host.log.info({ topic: topicName, readQueueNums: first }, 'the removed queues are drained, and leave the route');

@@ -99,7 +99,8 @@ export class DeadLetterMover implements Mover {
       if (stored.includes(false) || !isSameTopic() || !role.isMaster) return false;
       movedBelow = next;
       const holder = holderOf({ kind: 'dead-letters', group }, topic);
-      if (config.fileReservedTime === undefined) this.deleted.note([{ holder, isOwed: true, count: records.length - kept.length }]);
+      if (config.fileReservedTime === undefined)
+        {this.deleted.note([{ holder, isOwed: true, count: records.length - kept.length }]);}
       offsets.commit(topic, TOOLS_GROUP, queueId, Math.max(next, offsets.query(topic, TOOLS_GROUP, queueId) ?? 0));
     }
     return movedBelow >= letters.end;
@@ -115,9 +116,7 @@ export class DeadLetterMover implements Mover {
     const { store, host } = this.core;
     for (let offset = first; offset < end;) {
       const from = offset;
-      const found = await store.reads.complete(() =>
-        readQueue(store, topic, queueId, from, end - from),
-      );
+      const found = await store.reads.complete(() => readQueue(store, topic, queueId, from, end - from));
       if (found.next <= from) return;
       yield found;
       offset = found.next;

@@ -135,7 +135,10 @@ export class DiskSpace implements OwedLog, LifecycleHooks {
     const needsSpace = !role.isMaster && store.fullness >= Fullness.NEEDED;
     const keepsExpired = config.fileReservedTime === undefined && !needsSpace;
     this.searchedMs = Infinity;
-    this.latest = await this.find({ wantedOffset, ...(keepsExpired && { keptFrom: Math.max(0, store.log.minOffset()) }) });
+    this.latest = await this.find({
+      wantedOffset,
+      ...(keepsExpired && { keptFrom: Math.max(0, store.log.minOffset()) }),
+    });
     this.searchedMs = host.clock.monotonicMs();
     return this.latest;
   }
@@ -151,7 +154,8 @@ export class DiskSpace implements OwedLog, LifecycleHooks {
     const { role, config, store } = this.core;
     const { current, epoch, masterAddress } = role;
     if (this.scope.hasEnded || current === 'none') return UNKNOWN;
-    if (current === 'slave') return masterAddress === '' ? UNKNOWN : this.asSlave.run(masterAddress, offsets, this.scope);
+    if (current === 'slave')
+      {return masterAddress === '' ? UNKNOWN : this.asSlave.run(masterAddress, offsets, this.scope);}
 
     const keepsExpired = offsets.keptFrom !== undefined && config.fileReservedTime === undefined;
     const keptFrom = Math.max(offsets.keptFrom ?? 0, keepsExpired ? 0 : store.unexpiredStart);

@@ -60,7 +60,11 @@ export class MasterRelease {
       const { letters } = await findOldestNeeds(core, search, keptFrom, deadLetterTopics(core));
       // The holds come last, because a message passes from a queue to a hold when it is popped.
       const holds = await this.findHolds(wantedOffset);
-      return [{ owed: unread, mover: undefined, givenUpBelow: 0 }, { owed: letters, mover: this.deadLetters, givenUpBelow: 0 }, ...holds];
+      return [
+        { owed: unread, mover: undefined, givenUpBelow: 0 },
+        { owed: letters, mover: this.deadLetters, givenUpBelow: 0 },
+        ...holds,
+      ];
     };
     const keepers = await this.moveBelow(wantedOffset, findKeepers);
     const owedFrom = Math.min(...keepers.map(({ owed, givenUpBelow }) => Math.max(owed.offset, givenUpBelow)));
@@ -77,7 +81,10 @@ export class MasterRelease {
       const keepers = (await findKeepers()).map((one) => (failed.has(one.mover) ? { ...one, mover: undefined } : one));
       const [next] = keepers.filter(({ mover }) => mover !== undefined).sort((a, b) => a.owed.offset - b.owed.offset);
       // Work that was given up can still name a file that is gone. Its mover then only forgets it.
-      const fileEnd = Math.max(store.log.minOffset(), (Math.floor((next?.owed.offset ?? Infinity) / fileSize) + 1) * fileSize);
+      const fileEnd = Math.max(
+        store.log.minOffset(),
+        (Math.floor((next?.owed.offset ?? Infinity) / fileSize) + 1) * fileSize,
+      );
       // Files are deleted whole, so what could be moved keeps no more than a fixed record in the same file does.
       if (fileEnd > Math.min(wantedOffset, oldestFixed(keepers).offset) || roundsLeft <= 0) return keepers;
       if ((await next?.mover?.moveBelow(fileEnd, MOVABLE_SHARE * fileSize)) !== true) failed.add(next?.mover);
@@ -92,7 +99,9 @@ export class MasterRelease {
     for (const hold of await store.retention.findBelow(logOffset)) {
       if (hold.isForCopy === true) continue;
       const offset = await store.reads.complete(() => hold.offset());
-      const holder = mayBeGivenUp(hold) ? ({ kind: 'pending', group: '', topic: '', work: hold.name } as const) : undefined;
+      const holder = mayBeGivenUp(hold)
+        ? ({ kind: 'pending', group: '', topic: '', work: hold.name } as const)
+        : undefined;
       const givenUpBelow = givenUp.below('', hold.name);
       // A copy would be owed again.
       const isGivenUp = offset >= store.log.minOffset() && offset < givenUpBelow;

@@ -13,7 +13,10 @@ import {
 } from '@batonmq/config';
 
 /** Derives the store options from the broker configuration. `ownIp` replaces a host name until it resolves. */
-export function storeOptions(config: BrokerConfig & { readonly mappedFileSizeCommitLog: number }, ownIp: string): StoreOptions {
+export function storeOptions(
+  config: BrokerConfig & { readonly mappedFileSizeCommitLog: number },
+  ownIp: string,
+): StoreOptions {
   const { root } = storePaths(config);
   const host = isHostName(config.brokerIP1) ? ownIp : config.brokerIP1;
   return { ...config, storePathRootDir: root, storeHost: { host, port: config.listenPort } };

@@ -26,9 +26,14 @@ export function routeGiveUpRequests(core: BrokerCore): void {
   requests.handle(Requests.GiveUpPending, ({ header, request }) => {
     masterOnly(role);
     const work = header.work.replaceAll('-', ' ');
-    const known = store.retention.all().filter(mayBeGivenUp).map(({ name }) => name);
+    const known = store.retention
+      .all()
+      .filter(mayBeGivenUp)
+      .map(({ name }) => name);
     if (!known.includes(work)) {
-      throw invalid(`expected one of ${known.join(',').replaceAll(' ', '-').replaceAll(',', ', ')}, found ${header.work}`);
+      throw invalid(
+        `expected one of ${known.join(',').replaceAll(' ', '-').replaceAll(',', ', ')}, found ${header.work}`,
+      );
     }
     return budgets.holding(request, async () => {
       await metadataLog.commit([givenUp.change('', work)]);

@@ -46,7 +46,8 @@ async function examine(core: BrokerCore, readersElsewhere: readonly TopicReader[
     omitted += Math.max(0, all.length - MAX_LISTED);
     return all.slice(0, MAX_LISTED);
   };
-  const sorted = (name: ListName): Backlog[] => [...(lists.get(name)?.values() ?? [])].sort((a, b) => b.count - a.count);
+  const sorted = (name: ListName): Backlog[] =>
+    [...(lists.get(name)?.values() ?? [])].sort((a, b) => b.count - a.count);
   const unread = sorted('topicsWithoutReaders').map(({ topic }) => topic);
   const shown = {
     backlogs: listed(sorted('backlogs')),
@@ -120,5 +121,8 @@ function countKept({ queues, store, givenUp }: BrokerCore, topic: string, queueI
   const givenUpBelow = givenUp.below(topic, '');
   if (givenUpBelow === Infinity) return 0;
   const first = givenUpBelow > 0 ? store.queueOffsetAt(topic, queueId, givenUpBelow) : 0;
-  return Math.max(0, queues.maxOffsetInQueue(topic, queueId) - Math.max(first, queues.minOffsetInQueue(topic, queueId)));
+  return Math.max(
+    0,
+    queues.maxOffsetInQueue(topic, queueId) - Math.max(first, queues.minOffsetInQueue(topic, queueId)),
+  );
 }

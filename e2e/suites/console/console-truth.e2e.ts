@@ -253,18 +253,18 @@ interopSuite('the console tells the truth', ['chromium', 'jdk', 'maven'], () => 
       expect(await tab.perform('Edit', { Permission: 'Read and write' })).toBe('Saved orders');
     });
 
-    it('removes queues under a producer by the safe steps, and no send fails', async () => {
+    it('removes queues under a producer, and no send fails or is hidden', async () => {
       const { tab } = scene;
       const sends = steadySends('orders');
       await sends.next(20);
-      await tab.begin('Edit', { 'Write queues': '2', 'Read queues': '2' });
+      await tab.begin('Edit', { 'Read queues': '2' });
       await tab.dialog.locator('button.primary').click();
       await tab.sees('The change would hide messages');
       await tab.check('hides-messages');
       await tab.click('Cancel');
       refusals(1);
 
-      expect(await tab.perform('Edit', { 'Write queues': '2' })).toBe('Saved orders');
+      expect(await tab.perform('Edit', { 'Write queues': '2', 'Read queues': '2' })).toBe('Saved orders');
       await sends.next(40);
       await sends.stop();
       expect(sends.outcomes).not.toContain('failed');

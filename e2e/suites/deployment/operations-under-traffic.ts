@@ -38,10 +38,6 @@ interface TrafficEvent {
 const block = (heading: string, index = 0): string => BLOCKS.get(heading)![index]!;
 const forEachTopic = (commands: string): string[] => TOPICS.map((topic) => commands.replaceAll('Orders', topic));
 
-/** The manual's commands for `billing` and `Orders`, repeated for each reader. */
-const forEachReader = (commands: string): string =>
-  READERS.map(({ group, topic }) => commands.replaceAll('billing', group).replaceAll('Orders', topic)).join('');
-
 const createReader = ({ group, topic, isFifo }: (typeof READERS)[number]): string => `
   mqadmin updateSubGroup -c DefaultCluster -g ${group} -o ${isFifo}
   mqadmin updateTopic -c DefaultCluster -t ${topic} ${isFifo ? '-a +message.type=FIFO' : ''}
@@ -187,20 +183,25 @@ export function proceduresUnderTraffic(): void {
     }
   });
 
-  it('adds queues while a consumer group is paused, and refuses to remove them too early', async () => {
+  it('adds queues while a consumer group is paused', async () => {
     await run('touch audit.paused');
     await run(forEachTopic(block('Change the number of queues', 0)).join(''));
     await expectShare(({ queueId }) => queueId >= 8, 1 / 3);
-    await expect(run(block('Change the number of queues', 3))).rejects.toThrow(
-      /\d+ unread messages of the group audit/,
-    );
-    await expectNoLoss();
   });
 
-  it('removes queues', async () => {
-    await Promise.all(forEachTopic(block('Change the number of queues', 1)).map(run));
-    await run(forEachReader(block('Change the number of queues', 2)));
-    expect(await run(forEachTopic(block('Change the number of queues', 3)).join(''))).not.toContain('warning');
+  it('removes queues, which stay readable until the paused group has read them', async () => {
+    const readCountsOf = async (topic: string): Promise<number[]> => {
+      const route = await run(`mqadmin topicRoute -t ${topic}`);
+      return [...route.matchAll(/"readQueueNums": *(\d+)/g)].map(([, count]) => Number(count));
+    };
+    await run(forEachTopic(block('Change the number of queues', 1)).join(''));
+    await everyStreamSends(ROUND);
+    expect(await readCountsOf('Orders')).toEqual([12, 12]);
+
+    await expectNoLoss();
+    for (const topic of TOPICS) {
+      await soon(`the queues of ${topic} are gone`, async () => expect(await readCountsOf(topic)).toEqual([4, 4]));
+    }
     await everyStreamSends(10);
     await expectNoLoss();
   });

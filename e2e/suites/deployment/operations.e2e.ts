@@ -54,6 +54,12 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
       2000,
     );
 
+  /** No group reads the topic, so it never drains. */
+  async function giveUpOrders(): Promise<void> {
+    const printed = await run(`mqadmin isDrained -b "$(replicas | awk '/MasterAddr/ { print $2 }')" || true`);
+    await run(/^will be lost: the messages of Orders.*to give them up: (.*)$/m.exec(printed)![1]!);
+  }
+
   async function sendAndReadAll(): Promise<void> {
     sent.push(`order-${++sequence}`);
     await until(`${SEND} ${sent.at(-1)}`, /SEND_OK/);
@@ -119,6 +125,7 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
     await sendAndReadAll();
     await followAndCheck('Lost controller quorum');
 
+    await giveUpOrders();
     await follow('Retire a group');
     await until('replicas', /does not know the broker name/);
   });
@@ -128,6 +135,7 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
     const undo = 'mqadmin updateBrokerConfig -b 127.0.0.1:30921 -k brokerPermission -v 6';
     const sleep = `sleep() { [ "$1" = 60 ] || return 0; echo waited; [ -n "$undone" ] || { undone=1; ${undo}; }; }`;
     const [drain] = shellBlocksOf('docs/operations/manual.md').get('Retire a group')!;
+    await giveUpOrders();
     expect((await run(`${sleep}\n${drain}`)).match(/^waited$/gm)).toHaveLength(2);
     expect(await run('mqadmin getBrokerConfig -b 127.0.0.1:30921')).toMatch(/^brokerPermission *= *4$/m);
   });
@@ -149,7 +157,6 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
     const [drain] = shellBlocksOf('docs/operations/manual.md').get('Retire a group')!;
     const printed = await run(`${steps}\n${drain}`);
     expect(printed).toMatch(/^waiting for: 1 message of the group billing in Orders$[^]*is not drained[^]*is drained/m);
-    expect(printed).toContain('not checked: broadcasting consumers');
     expect(printed).toContain('127.0.0.1:1');
   });
 

@@ -156,14 +156,15 @@ interopSuite('the systemd page', ['namespaces', 'systemd', 'cgroup2'], () => {
 
   it('changes a live key until the next restart, and for good in the file', async () => {
     expect(await operate(procedure('Full disk'))).toMatch(/a restart undoes this change.*\/etc\/batonmq\/broker.conf/);
-    const retention = `mqadmin getBrokerConfig -b 10.0.0.${replicas[1]}:10911 | grep ^fileReservedTime`;
-    expect(await operate(retention)).toMatch(/= *24$/m);
+    const retention = `mqadmin getBrokerConfig -b 10.0.0.${replicas[1]}:10911`;
+    const isSet = /^fileReservedTime *= *24$/m;
+    expect(await operate(retention)).toMatch(isSet);
     await operate('stop broker-n1; start mqbroker broker-n1');
-    expect(await eventually(LIMIT_MS, 'the restarted broker', () => operate(retention), 1000)).toMatch(/= *72$/m);
+    expect(await eventually(LIMIT_MS, 'the restarted broker', () => operate(retention), 1000)).not.toMatch(/^fileReservedTime/m);
 
     for (const machine of MACHINES) await machines.run(machine, 'echo fileReservedTime=24 >>/etc/batonmq/broker.conf');
     await operate('stop broker-n1; start mqbroker broker-n1');
-    expect(await eventually(LIMIT_MS, 'the restarted broker', () => operate(retention), 1000)).toMatch(/= *24$/m);
+    expect(await eventually(LIMIT_MS, 'the restarted broker', () => operate(retention), 1000)).toMatch(isSet);
     await expectService();
   });
 

@@ -251,7 +251,7 @@ export class ClassicReplication implements ReplicaGroup {
   private async takesFileSize(remoting: Pick<RemotingClient, 'invoke'>, haAddress: string): Promise<boolean> {
     if (!mayTakeFileSize(this.log, this.listener)) return false;
     // With `haMasterAddress`, no name server may have named the master yet. Its port is usually the one before.
-    const address = this.masterAddress || haAddress.replace(/\d+$/, (port) => String(Number(port) - 1));
+    const address = this.masterAddress || haAddress.replace(/(?<=:)\d+$/, (port) => String(Number(port) - 1));
     const master = await fetchHaInfo(remoting, address);
     return !this.stopped && takeFileSize(this.log, this.listener, master);
   }

@@ -46,7 +46,10 @@ export function usedRatio({ usedBytes, availableBytes }: Usage): number {
   return ours <= 0 ? -1 : Math.ceil((100 * usedBytes) / ours) / 100;
 }
 
-/** A limit that is set applies by its percentage alone, as in RocketMQ. @source CleanCommitLogService.isSpaceToDelete */
+/**
+ * A limit that is set applies by its percentage alone, as in RocketMQ.
+ * @source CleanCommitLogService.isSpaceToDelete
+ */
 export function fullnessOf(usage: Usage, limits: DiskLimits): Fullness {
   const { diskSpaceCleanForciblyRatio: cleanPercent, diskSpaceSufficientBytes: sufficientBytes } = limits;
   const { usedBytes, availableBytes: freeBytes } = usage;

@@ -207,7 +207,7 @@ export const unlistedBroker = object({
 export type UnlistedBroker = Decoded<typeof unlistedBroker>;
 
 export const missingFiles = object({
-  /** How many of the files have not expired, or follow an owed message. Elections prefer a replica that lacks none of these. */
+  /** How many files have not expired, or follow an owed message. Elections prefer a replica that has them all. */
   unexpiredFiles: number,
   /** How many a master needs: those unless they are archived, and those that pending messages keep. */
   neededFiles: number,

@@ -205,7 +205,7 @@ export class TransactionCheck {
 
   /** @returns 1 if it read the log or checked permissions, which counts against the tick's budget; otherwise 0 */
   private examine(half: Half, checks: Checks, now: Now): number {
-    const { store, host, clients, topics } = this.deps;
+    const { store, clients, topics } = this.deps;
     if (isForDeletedTopic(topics, half.realTopic, half.physicalOffset)) {
       this.transactions.ended(half, 'discard');
       return 1;

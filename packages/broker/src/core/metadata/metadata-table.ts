@@ -26,8 +26,8 @@ export interface TableDefinition<V> {
     rows(body: Json, logEnd: number): Rows;
   };
   /**
-   * Leaves the table out of `Metadata.digest`. A release that lacks the table would otherwise take the files for edited,
-   * and so would the first start after an upgrade.
+   * Leaves the table out of `Metadata.digest`. A release that lacks the table would otherwise take the files for
+   * edited, and so would the first start after an upgrade.
    * @internal
    */
   readonly isOutsideDigest?: boolean;

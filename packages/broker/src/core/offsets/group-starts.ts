@@ -52,7 +52,7 @@ export class GroupStarts {
     if (topic.startsWith(RETRY_PREFIX)) return Math.max(0, queues.minOffsetInQueue(topic, queueId));
 
     const wish = this.wishOf(group);
-    // The first request of a group that starts at the end decides all queues, so a queue without an offset is new to it.
+    // The first request of a group that starts at the end decides all queues, so one without an offset is new to it.
     const hasBegun = wish === 'end' && offsets.width(`${topic}@${group}`) > 0;
     const awaitedIn = hasBegun ? () => 0 : this.awaitedBy(topic, group);
     const isRecorded = this.mayRecord(queue);

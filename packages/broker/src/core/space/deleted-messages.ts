@@ -32,7 +32,10 @@ export class DeletedMessages {
     core.runtimeInfo.add(() => this.runtimeInfo());
   }
 
-  /** The unread messages below a commit log offset, the largest loss first. @throws StoreError STORE_STOPPED; HostError */
+  /**
+   * The unread messages below a commit log offset, the largest loss first.
+   * @throws StoreError STORE_STOPPED; HostError
+   */
   async findBelow(logOffset: number): Promise<Loss[]> {
     const { core } = this;
     const losses = new Map<string, Loss>();

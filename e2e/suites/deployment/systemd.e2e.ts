@@ -160,7 +160,9 @@ interopSuite('the systemd page', ['namespaces', 'systemd', 'cgroup2'], () => {
     const isSet = /^fileReservedTime *= *24$/m;
     expect(await operate(retention)).toMatch(isSet);
     await operate('stop broker-n1; start mqbroker broker-n1');
-    expect(await eventually(LIMIT_MS, 'the restarted broker', () => operate(retention), 1000)).not.toMatch(/^fileReservedTime/m);
+    expect(await eventually(LIMIT_MS, 'the restarted broker', () => operate(retention), 1000)).not.toMatch(
+      /^fileReservedTime/m,
+    );
 
     for (const machine of MACHINES) await machines.run(machine, 'echo fileReservedTime=24 >>/etc/batonmq/broker.conf');
     await operate('stop broker-n1; start mqbroker broker-n1');

@@ -149,6 +149,19 @@ describe('a group that lost all its disks', () => {
     expect(await tiered.readAll('Prices')).toHaveLength(3);
   });
 
+  it("takes the snapshot's size of log files, unless the key is set", async () => {
+    const { tiered, node } = await archived();
+    const { fileSize } = node.service!.core.store.log;
+    const restore = tiered.loseDisks(node);
+    await expect(restore({}, { mappedFileSizeCommitLog: 2 * fileSize })).rejects.toThrow(
+      `expected mappedFileSizeCommitLog=${fileSize}`,
+    );
+    node.machine.boot().files.removeTree('/store');
+    await restore({}, { mappedFileSizeCommitLog: undefined });
+    await startFrom(tiered, node);
+    expect(bodies(await tiered.readAll('Orders'))).toEqual(numbered(5));
+  });
+
   it('reports lost objects, and does not start from a restore that failed', async () => {
     const { tiered, group, bucket, cluster, node } = await archived();
     await group.expireLog();

@@ -53,21 +53,35 @@ describe('in a healthy cluster', () => {
     ['redriveDeadLetters -g idle', 0, /redrove 0/],
     ['wipeWritePerm -b gone', 0, /no name server has a route/],
     ['consumerStatus -g idle -i gone', 3, /not an online member/],
+    ['giveUpMessages -b broker-a', 2, /either -t/],
+    ['giveUpMessages -b gone -t orders', 3, /gone/],
+    ['giveUpMessages -b broker-a -t gone', 3, /gone/],
+    ['giveUpMessages -b broker-a -t orders -g gone', 3, /gone/],
+    ['giveUpMessages -b broker-a --pending gone', 1, /found .?gone/],
   ])('%s exits with %i', exitsAsExpected);
 
   it(
-    'isDrained waits for a backlog, until the offsets of its deleted group are removed too',
+    'isDrained waits for a backlog, until its group is deleted, as cleaning does',
     virtual.run(async () => {
       await run('updateSubGroup -c DefaultCluster -g billing');
       await run('resetOffsetByTime -g billing -t orders -s 0');
       await run('sendMessage -t orders -p book');
-      await run('deleteSubGroup -c DefaultCluster -g billing');
       const waiting = /^waiting for: 1 message of the group billing in orders\n[^]*is not drained/;
       expect(await run('isDrained -b {broker}')).toEqual({ code: 1, text: expect.stringMatching(waiting) });
 
-      expect(await run('deleteSubGroup -c DefaultCluster -g billing -r true')).toMatchObject({ code: 0 });
-      const drained = /^will be lost: the messages of orders, .*\nnot checked: broadcasting consumers.*\n.* is drained/;
-      expect(await run('isDrained -b {broker}')).toEqual({ code: 0, text: expect.stringMatching(drained) });
+      expect(await run('deleteSubGroup -c DefaultCluster -g billing')).toMatchObject({ code: 0 });
+      expect(await run('isDrained -b {broker}')).toEqual({ code: 0, text: expect.stringMatching(/^.* is drained\n$/) });
+    }),
+  );
+
+  it(
+    'isDrained fails for messages that nobody reads, until the command that it prints has given them up',
+    virtual.run(async () => {
+      await run('sendMessage -t orders -p pen');
+      const { code, text } = await run('isDrained -b {broker}');
+      expect([code, text]).toEqual([1, expect.stringMatching(/^will be lost: the messages of orders.*\n.*not drained/)]);
+      expect(await run(/give them up: mqadmin (.*)/.exec(text)![1]!)).toMatchObject({ code: 0 });
+      expect(await run('isDrained -b {broker}')).toEqual({ code: 0, text: expect.not.stringContaining('lost') });
     }),
   );
 

@@ -56,7 +56,8 @@ it.each([
 
 describe('messages that expired unread', () => {
   async function expire() {
-    const scene = await start({ mappedFileSizeCommitLog: String(1 << 20), maxMessageSize: String(1 << 18) });
+    const sizes = { mappedFileSizeCommitLog: String(1 << 20), maxMessageSize: String(1 << 18) };
+    const scene = await start({ ...sizes, fileReservedTime: '72' });
     const { cluster, world, host, nameServers, admin, master } = scene;
     const producer = new Producer({ host, nameServers });
     let received = 0;

@@ -95,7 +95,7 @@ describe('a replica that was away for longer than the retention', () => {
       const fillDisk = (node: BrokerNode): void => {
         const { files } = node.service!.core.host;
         const usage = files.diskUsage('/store');
-        files.diskUsage = () => ({ ...usage, usedBytes: 90e9, availableBytes: 10e9 });
+        files.diskUsage = () => ({ ...usage, usedBytes: 9e9, availableBytes: 1e9 });
       };
       await group.createTopic('Prices', COMPACTED);
       await group.send('Prices');
@@ -141,7 +141,7 @@ it.each([false, true])('a copying replica joins although the log expires; full d
   await cluster.until('the copy begins', 10_000, () => slave.service!.store.log.maxOffset() > 0);
   const { files } = group.master.service!.core.host;
   const usage = files.diskUsage('/store');
-  if (isFull) files.diskUsage = () => ({ ...usage, usedBytes: 90e9, availableBytes: 10e9 });
+  if (isFull) files.diskUsage = () => ({ ...usage, usedBytes: 9e9, availableBytes: 1e9 });
   await settle(cluster, store.deleteExpired());
   await group.send('Orders');
   await group.inSync(2);

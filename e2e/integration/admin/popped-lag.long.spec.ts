@@ -120,7 +120,7 @@ it('lets doctor report a handler that hangs, but neither a slow one nor a schedu
   expect(await findings()).toEqual([]);
 });
 
-it('counts and reports the backlog of a queue that is no longer readable', async () => {
+it('counts the backlog of a removed queue, and reports it only if it is no longer readable', async () => {
   const { at, a, b, c, lag, findings } = await popped();
   await at.ack(a, b, c);
   const topic = { topic: 'Orders', defaultTopic: 'TBW102', readQueueNums: 2, writeQueueNums: 2, perm: 6 };
@@ -129,11 +129,17 @@ it('counts and reports the backlog of a queue that is no longer readable', async
   await at.send('stranded', {}, { e: 1 });
   await at.createTopic('Orders');
   expect(await lag()).toEqual({ lag: 1, inflight: 0 });
+  expect(await findings()).not.toContain('backlog-unreadable');
+
+  // As an earlier release has left it.
+  const { topics } = at.cluster.master!.service!.core;
+  topics.put({ ...topics.get('Orders')!, readQueueNums: 1 });
+  expect(await lag()).toEqual({ lag: 1, inflight: 0 });
   expect(await findings()).toContain('backlog-unreadable');
 });
 
 it('keeps the age of a backlog that retention has deleted', async () => {
-  const { at, a, b, c, ageMs, findings } = await popped();
+  const { at, a, b, c, ageMs, findings } = await popped({ fileReservedTime: '72' });
   await at.ack(a, b, c);
   await at.pass(70_000);
   await at.send('unread');

@@ -41,10 +41,15 @@ describe('after its topic has lost queues, a producer', () => {
     expect(new Set(receipts.map(({ queueId }) => queueId))).toEqual(new Set([0]));
   });
 
-  it('fails at once for a queue that the application has named', async () => {
+  it('is told which queue has taken a message for a removed one', async () => {
+    const { run, producer } = await shrunk();
+    expect(await run(producer.send({ ...message, queueId: 5 }))).toMatchObject({ queueId: 0 });
+  });
+
+  it('fails at once for a queue that the topic has never had', async () => {
     const { run, producer } = await shrunk();
     const state = jest.spyOn((producer as unknown as { session: { invoke(): unknown } }).session, 'invoke');
-    await expect(run(producer.send({ ...message, queueId: 5 }))).rejects.toThrow('queueId 5 is illegal');
+    await expect(run(producer.send({ ...message, queueId: 9 }))).rejects.toThrow('queueId 9 is illegal');
     expect(state).toHaveBeenCalledTimes(1);
   });
 });

@@ -152,7 +152,8 @@ describe('reading data older than the tail cache', () => {
         await reads.settled;
       }
     }
-    expect((reads.missed + sum(reads.background)) / store.log.maxOffset()).toBeLessThan(1.1);
+    // The first pulls are read before the prefetch has begun. Loads for each queue would give 4.
+    expect((reads.missed + sum(reads.background)) / store.log.maxOffset()).toBeLessThan(1.2);
     await store.stop();
   });
 

@@ -163,7 +163,12 @@ it('precedes every change at a broker', async () => {
     const brokerWait = jest.fn();
     const options = entry.name.startsWith('resetOffset')
       ? { timestamp: 'now' }
-      : { identity: 'Shop:a:1', offset: 0, all: true };
+      : {
+          identity: 'Shop:a:1',
+          offset: 0,
+          all: true,
+          ...(entry.name === 'giveUpMessages' && { broker: 'a', topic: 't' }),
+        };
     // The change itself fails, because this client has no other methods.
     await entry
       .load()

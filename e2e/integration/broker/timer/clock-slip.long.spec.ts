@@ -10,7 +10,8 @@ const YEAR_MS = 365 * DAY_MS;
 const FILE_BYTES = 1 << 16;
 const LARGE_FILES = { mappedFileSizeCommitLog: String(FILE_BYTES), maxMessageSize: '32768' };
 
-const start = () => PopScenario.start(LARGE_FILES, 2);
+// With that key, the unread filler expires.
+const start = () => PopScenario.start({ ...LARGE_FILES, fileReservedTime: '72' }, 2);
 const nowOf = ({ cluster }: PopScenario): number => Math.round(cluster.master!.service!.core.host.clock.wallMs());
 
 async function fillFile(at: PopScenario): Promise<void> {

@@ -1,5 +1,6 @@
 import { ClientError } from '@batonmq/admin';
 import { DLQ_PREFIX, isUnsupported } from '@batonmq/admin/internals';
+import { brokerWait } from '../cli/broker-wait';
 import { requiredText, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { done } from '../output/view';
@@ -15,9 +16,13 @@ export const giveUpMessages = subcommand({
     group: text('-g, --group <name>', 'the consumer group (default: the messages that wait without one)'),
     pending: text('--pending <kind>', "instead of -t: a kind of the broker's own work, as doctor names it"),
   },
-  async run({ admin, confirmAction }, { broker, ...options }) {
+  async run(context, { broker, ...options }) {
+    const { admin, confirmAction } = context;
     const whose = whoseOf(options);
-    const masters = await admin.brokers.masters(broker.includes(':') ? { address: broker } : { brokerName: broker });
+    const isAddress = broker.includes(':');
+    const wait = brokerWait(context);
+    await (isAddress ? wait.forAddress(broker, { needsMaster: true }) : wait.forRegistration({ brokerName: broker }));
+    const masters = await admin.brokers.masters(isAddress ? { address: broker } : { brokerName: broker });
     const what = `${describe(whose)} at ${broker}`;
     await confirmAction(`give up ${what}`);
     for (const { address } of masters) {

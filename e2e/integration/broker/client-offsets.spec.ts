@@ -5,7 +5,7 @@ import { COMPACTED, Group } from '../support/replica-group';
 const SUCCEEDED = { code: ResponseCode.SUCCESS };
 const UNREPLICATED = { WAIT: 'false' };
 const HALF = { ...UNREPLICATED, TRAN_MSG: 'true', PGROUP: 'shop' };
-const SLOW_SHRINK = { haMaxTimeSlaveNotCatchup: '5000' };
+const SLOW_SHRINK = { haMaxTimeSlaveNotCatchup: '5000', allowWaitFalse: 'true' };
 
 const offsetOf = ({ msgId }: ExtFields) => parseOffsetMessageId(String(msgId)).physicalOffset;
 

@@ -104,6 +104,14 @@ it("a topic's first popping group gets what has waited for it, although another 
   expect(counts).toEqual([3, 1, 2]);
 });
 
+it("a later group's first pop decides its start in the other queues too", async () => {
+  const at = await withOldQueues();
+  await at.pop('first');
+  await at.pop('later', 0);
+  await at.send(1, 5);
+  expect(await at.pop('later', 1)).toBe(5);
+});
+
 it('initPopOffsetByCheckMsgInMem=false starts even the first popping group at the end', async () => {
   const at = await withOldQueues({ initPopOffsetByCheckMsgInMem: 'false' });
   expect(await at.pop('first')).toBe(2);

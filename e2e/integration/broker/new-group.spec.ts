@@ -13,10 +13,11 @@ it.each([
     0,
     { code: ResponseCode.QUERY_NOT_FOUND },
   ],
-])('a new group starts %s', async (_where, keys, queueId, expected) => {
+])('a later group starts %s', async (_where, keys, queueId, expected) => {
   const group = await Group.start(keys, { brokers: 1 });
   await group.createTopic('Orders', '', 2);
   await group.send('Orders', 3);
+  group.master.service!.core.offsets.commit('Orders', 'first', 0, 3);
   const header = { consumerGroup: 'fresh', topic: 'Orders', queueId };
   expect(await group.invoke(RequestCode.QUERY_CONSUMER_OFFSET, header)).toMatchObject(expected);
 });

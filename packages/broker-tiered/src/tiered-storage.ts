@@ -64,7 +64,7 @@ function enable(core: Core, settings: TieredSettings, openObjectStore: OpenObjec
   const reader = new SegmentReader(bucket, cache);
   // Not even a full disk overrides this hold: sends are rejected instead.
   core.store.retention.hold({ name: 'tiered storage', offset: () => catalog.end });
-  core.queues.setArchive(new TieredArchive(core, { catalog, reader, health }));
+  core.queues.setArchive(new TieredArchive(core, { catalog, reader, health }, settings));
   monitor(core, { bucket, catalog, cache, health });
 
   const probe = (): void => {

@@ -79,7 +79,10 @@ describe('in a healthy cluster', () => {
     virtual.run(async () => {
       await run('sendMessage -t orders -p pen');
       const { code, text } = await run('isDrained -b {broker}');
-      expect([code, text]).toEqual([1, expect.stringMatching(/^will be lost: the messages of orders.*\n.*not drained/)]);
+      expect([code, text]).toEqual([
+        1,
+        expect.stringMatching(/^will be lost: the messages of orders.*\n.*not drained/),
+      ]);
       expect(await run(/give them up: mqadmin (.*)/.exec(text)![1]!)).toMatchObject({ code: 0 });
       expect(await run('isDrained -b {broker}')).toEqual({ code: 0, text: expect.not.stringContaining('lost') });
     }),

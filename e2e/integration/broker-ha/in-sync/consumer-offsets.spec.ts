@@ -14,7 +14,7 @@ function pull(group: Group, { address }: BrokerNode, offset: number) {
 }
 
 async function start(attributes = ''): Promise<Group> {
-  const group = await Group.start({ allAckInSyncStateSet: 'true', fileReservedTime: '72' });
+  const group = await Group.start({ allAckInSyncStateSet: 'true', fileReservedTime: '72', allowWaitFalse: 'true' });
   await group.createTopic('Orders', attributes);
   await pull(group, group.master, 0);
   await group.cluster.world.run(1000);

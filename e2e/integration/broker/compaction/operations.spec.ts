@@ -15,7 +15,7 @@ beforeEach(async () => {
 
 it.each([
   [{ perm: '2' }, ResponseCode.NO_PERMISSION],
-  [{ readQueueNums: '0' }, ResponseCode.INVALID_PARAMETER],
+  [{ readQueueNums: '0', allowsUnread: 'true' }, ResponseCode.INVALID_PARAMETER],
 ])('copies a compacted queue that consumers cannot read to a new replica: %j', async (change, code) => {
   const config = { topic, defaultTopic: 'TBW102', readQueueNums: '1', writeQueueNums: '1', perm: '6', ...change };
   expect(await group.invoke(RequestCode.UPDATE_AND_CREATE_TOPIC, config)).toMatchObject({ code: 0 });

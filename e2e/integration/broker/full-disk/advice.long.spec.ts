@@ -35,6 +35,29 @@ const HOLDERS: Record<string, Holder> = {
       await toAudit(at);
     },
   },
+  'a broadcasting member that is stuck, and is the only reader': {
+    advice: ['-t audit -g caches'],
+    async hold(at) {
+      if (at.master().core.groups.get('caches') === undefined) {
+        await at.consume({ group: 'caches', topic: 'audit', broadcast: true }, () => new Promise(() => {}));
+        await at.fillBuffer('audit');
+      }
+      await toAudit(at);
+    },
+  },
+  'a queue that is written but not read': {
+    advice: ['-t wide -g test'],
+    async hold(at) {
+      if (at.master().core.groups.get('test') === undefined) {
+        await at.run(
+          at.admin.topics.save(at.address, { topicName: 'wide', readQueueNums: 1, writeQueueNums: 2, perm: 6 }),
+        );
+        await at.pass(3000);
+        await at.consume({ group: 'test', topic: 'wide' }, () => {});
+      }
+      await at.sendFiles(2, { topic: 'wide' });
+    },
+  },
   'dead letters': {
     advice: ['-t %DLQ%strict'],
     async hold(at) {
@@ -124,6 +147,7 @@ it('refuses names that match nothing', async () => {
     at.run(at.admin.brokers.giveUpMessages(at.address, whose));
   await expect(giveUp({ topic: 'order' })).rejects.toThrow('has no topic order');
   await expect(giveUp({ topic: 'orders', group: 'biling' })).rejects.toThrow('has no group biling');
+  await expect(giveUp({ topic: 'orders' })).rejects.toThrow('expected a group, because orders has readers');
   await expect(giveUp({ pending: 'timers' })).rejects.toThrow(/expected one of .*timer-messages.*found timers/);
 });
 

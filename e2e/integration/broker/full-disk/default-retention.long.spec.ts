@@ -1,4 +1,9 @@
-import { fillingDisk } from './filling-disk';
+import { capabilities } from '@batonmq/broker';
+import { tieredStorage } from '@batonmq/broker-tiered';
+import { Producer } from '@batonmq/client';
+import { SimulatedObjectStore } from '@batonmq/simulation';
+import { allowErrorLogs } from '../../support/error-logs';
+import { DAYS_MS, fillingDisk } from './filling-disk';
 
 const DELETED = 'batonmq_storage_unread_deleted_total';
 const decline = (): never => {
@@ -72,8 +77,10 @@ describe('without fileReservedTime', () => {
     await at.passDays();
     await at.sendFiles(3);
     await at.catchUp();
+    const warn = jest.spyOn(small!.service!.core.host.log, 'warn');
     at.fillTo(87, [small!]);
     await at.pass();
+    expect(warn).toHaveBeenCalledWith(expect.objectContaining({ topic: 'audit' }), expect.stringContaining('owed'));
     const { log } = small!.service!.store;
     expect(log.maxOffset() - log.minOffset()).toBeLessThan(log.fileSize);
 
@@ -82,6 +89,64 @@ describe('without fileReservedTime', () => {
     master.kill();
     expect(await at.catchUp({ group: 'auditors', topic: 'audit' })).toEqual(audit);
     expect(at.cluster.master).toBe(large);
+  });
+
+  it('tiered storage shortens the life of no owed message', async () => {
+    let objects: SimulatedObjectStore;
+    const at = await fillingDisk({
+      capabilities: [...capabilities, tieredStorage((settings, host) => objects.open(settings, host))],
+      brokerProperties: {
+        tieredStorageLevel: 'NOT_IN_DISK',
+        objectStoreBucket: 'simulated',
+        tieredStoreDeleteFileInterval: '60000',
+      },
+      prepare: ({ world }) => void (objects = SimulatedObjectStore.of(world)),
+    });
+    await at.send('declined');
+    await at.catchUp({ maxRetries: 0 }, () => {
+      throw new Error('declined');
+    });
+    const sent = await at.sendFiles(4);
+    await at.pass(90_000);
+    await at.passDays();
+    await at.pass(200_000);
+    expect([await at.catchUp(), await at.run(at.admin.deadLetters.count('billing'))]).toEqual([sent, 1]);
+
+    at.fillTo(87);
+    await at.pass();
+    expect(at.files()).toEqual([1]);
+    expect(at.metric('batonmq_storage_unread_deleted_total')).toMatchObject([{ labels: { holder: 'dead-letters' } }]);
+  });
+
+  it('a discarded transaction stays until sends would be rejected', async () => {
+    allowErrorLogs(/discard/);
+    const at = await fillingDisk({ brokerProperties: { transactionCheckMax: '1' } });
+    const producer = new Producer({ ...at.client, group: 'shop', checkTransaction: async () => 'unknown' });
+    await at.run(producer.sendInTransaction({ topic: 'orders', body: 'paid' }, async () => 'unknown'));
+    await at.pass(200_000);
+    await at.sendFiles(3);
+    await at.catchUp();
+    at.fillTo(87);
+    await at.pass();
+    expect(await at.run(at.admin.owedMessagesOf(at.address))).toMatchObject({ discardedTransactions: 1 });
+    at.fillTo(90);
+    await at.pass();
+    expect([at.files(), await at.rejection()]).toEqual([[1], '']);
+  });
+
+  it('a removed queue of a compacted topic stays readable until its values are given up', async () => {
+    const at = await fillingDisk();
+    const topic = { topicName: 'prices', readQueueNums: 2, writeQueueNums: 2, perm: 6 };
+    await at.run(at.admin.topics.save(at.address, { ...topic, attributes: '+cleanup.policy=COMPACTION' }));
+    await at.pass(3000);
+    await at.run(at.producer.send({ topic: 'prices', queueId: 1, keys: 'book', body: '12' }));
+    await at.catchUp({ topic: 'prices' });
+    await at.run(at.admin.topics.save(at.address, { ...topic, readQueueNums: 1, writeQueueNums: 1 }));
+    await at.pass();
+    expect(await at.catchUp({ topic: 'prices', group: 'later' })).toEqual(['12']);
+    await at.run(at.admin.brokers.giveUpMessages(at.address, { topic: 'prices' }));
+    await at.pass();
+    expect(at.master().core.topics.get('prices')).toMatchObject({ readQueueNums: 1 });
   });
 
   it('a large disk takes sends and keeps owed messages for as long as a few GiB are free', async () => {
@@ -145,6 +210,63 @@ describe('a broadcasting member', () => {
     at.fillTo(87);
     await at.pass();
     expect(at.files()).toEqual([1, 1]);
+  });
+
+  it('is owed its backlog after a failover, although it is too slow to pull', async () => {
+    const at = await fillingDisk({ brokers: 2 });
+    await at.cluster.createTopic('prices', 1);
+    const consumer = await at.consume({ ...member, from: 'first' }, () => new Promise(() => {}));
+    consumer.on('error', () => {});
+    await at.fillBuffer('prices');
+    await at.sendFiles(3, { topic: 'prices' });
+    await at.pass();
+    at.cluster.master!.start();
+    await at.pass(90_000);
+    at.fillTo(92);
+    await at.pass();
+    expect(await at.rejection()).toContain('the group caches has not read');
+  });
+
+  it('finds the messages of a queue that was added while it was away', async () => {
+    const at = await fillingDisk();
+    await at.cluster.createTopic('prices', 1);
+    await at.catchUp(member);
+    await at.run(at.admin.createTopic(at.address, 'prices', 2));
+    await at.pass(40_000);
+    const sent = await at.sendFiles(3, { topic: 'prices', queueId: 1 });
+    await at.catchUp({ topic: 'prices' });
+    at.fillTo(87);
+    await at.pass();
+    expect(await at.catchUp(member)).toEqual(sent);
+  });
+
+  it.each(['is forgotten', 'loses its group'])('leaves nothing waiting that it has read when it %s', async (how) => {
+    const at = await fillingDisk();
+    await at.cluster.createTopic('prices', 1);
+    await at.sendFiles(2, { topic: 'prices' });
+    await at.catchUp(member);
+    await at.pass();
+    if (how === 'is forgotten') {
+      at.cluster.world.shiftWallClocks(DAYS_MS);
+      Object.assign(at.master().store.expiryClock, { trustedOffsetMs: Infinity });
+    } else {
+      await at.run(at.admin.groups.delete(at.address, 'caches', false));
+    }
+    await at.pass(70_000);
+    expect(at.master().core.members.byTopic().size).toBe(0);
+    expect(await at.run(at.admin.owedMessagesOf(at.address))).toMatchObject({ topicsWithoutReaders: [] });
+  });
+
+  it('does not end the claim that offline clustering members of its group have in another topic', async () => {
+    const at = await fillingDisk();
+    await at.cluster.createTopic('prices', 1);
+    const sent = await at.sendFiles(3);
+    await at.catchUp({ group: 'other' });
+    const consumer = await at.consume({ ...member, group: 'billing' }, () => {});
+    at.fillTo(87);
+    await at.pass();
+    await at.run(consumer.stop());
+    expect(await at.catchUp()).toEqual(sent);
   });
 
   it('keeps what it has fetched but not finished', async () => {

@@ -32,7 +32,7 @@ export async function fillingDisk(options: Parameters<typeof clientFixture>[0] =
   /** Sends messages of a quarter of a log file each. @returns their bodies */
   async function sendFiles(
     files: number,
-    message: Partial<Pick<Message, 'topic' | 'keys' | 'liteTopic' | 'delayMs'>> = {},
+    message: Partial<Pick<Message, 'topic' | 'queueId' | 'keys' | 'liteTopic' | 'delayMs'>> = {},
   ): Promise<string[]> {
     const bodies = Array.from({ length: 4 * files }, () => `m${sent++}`);
     for (const body of bodies) await run(producer.send({ topic: 'orders', body: body.padEnd(3700), ...message }));
@@ -69,6 +69,11 @@ export async function fillingDisk(options: Parameters<typeof clientFixture>[0] =
     master,
     catchUp,
     sendFiles,
+    /** Sends more small messages than a consumer fetches ahead, so that one that is stuck stops pulling. */
+    async fillBuffer(topic: string): Promise<void> {
+      const batch = Array.from({ length: 25 }, () => ({ topic, body: 'small' }));
+      for (let count = 0; count < 56; count++) await run(producer.sendBatch(batch));
+    },
     fillTo,
     rejection,
     followAdvice,
@@ -86,10 +91,12 @@ export async function fillingDisk(options: Parameters<typeof clientFixture>[0] =
     async passDays(): Promise<void> {
       cluster.world.shiftWallClocks(DAYS_MS);
       // A step of the clock counts only after an hour.
-      for (const { service } of cluster.brokers)
-        {Object.assign(service!.store.expiryClock, { trustedOffsetMs: Infinity });}
-      for (const { address } of cluster.brokers)
-        {await run(admin.brokers.deleteExpiredCommitLog(address)).catch(() => {});}
+      for (const { service } of cluster.brokers) {
+        Object.assign(service!.store.expiryClock, { trustedOffsetMs: Infinity });
+      }
+      for (const { address } of cluster.brokers) {
+        await run(admin.brokers.deleteExpiredCommitLog(address)).catch(() => {});
+      }
     },
     metric: (name: string) => [
       ...(master()

@@ -34,10 +34,12 @@ function backlogOf(reader: Reader): Workload {
         // A slave does not move a consumer past deleted messages.
         offset = Math.max(next, Number(fields['minOffset'] ?? 0));
         for (const { body } of messages) model.commit(model.deliver(body));
-        if (reader === 'stopped-group')
-          {await client.call(RequestCode.UPDATE_CONSUMER_OFFSET, { ...queue, commitOffset: offset });}
-        if (reader === 'absent-member')
-          {await client.call(RequestCode.UNREGISTER_CLIENT, { clientID: 'member', consumerGroup });}
+        if (reader === 'stopped-group') {
+          await client.call(RequestCode.UPDATE_CONSUMER_OFFSET, { ...queue, commitOffset: offset });
+        }
+        if (reader === 'absent-member') {
+          await client.call(RequestCode.UNREGISTER_CLIENT, { clientID: 'member', consumerGroup });
+        }
       };
       await read();
 

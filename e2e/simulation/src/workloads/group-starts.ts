@@ -21,8 +21,9 @@ export const groupStarts: Workload = {
       const master = admin.to(context.masterAddress());
       const consumer = { groupName: consumerGroup, consumeType: 'CONSUME_PASSIVELY', messageModel: 'CLUSTERING' };
       if (!(await master.createGroup(consumerGroup, { retryQueueNums: 0 })).ok) return false;
-      if (!(await master.call(RequestCode.HEART_BEAT, {}, { clientID: 'starter', consumerDataSet: [consumer] })).ok)
-        {return false;}
+      if (!(await master.call(RequestCode.HEART_BEAT, {}, { clientID: 'starter', consumerDataSet: [consumer] })).ok) {
+        return false;
+      }
 
       const askedMs = context.now();
       const { ok } = await master.call(RequestCode.QUERY_CONSUMER_OFFSET, { topic, consumerGroup, queueId: 0 });

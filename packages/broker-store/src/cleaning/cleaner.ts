@@ -204,6 +204,8 @@ export class Cleaner {
     if (isWanted || this.log.min < this.emptyBelow) {
       // Backups go first, so that they never cost a file of the log. A copy may run before the clock is set.
       this.removing = this.removeBackups(cause === 'copy' ? -Infinity : nowMs)
+        // What is needed can depend on which files have expired.
+        .then(() => this.updateUnexpiredStart(expiryMs))
         .then(() => this.removeLogFiles(ports, isWanted ? expiryMs : -Infinity, cause))
         .finally(() => {
           this.removing = undefined;
@@ -355,8 +357,9 @@ export class Cleaner {
           continue;
         }
         // An unexpired file is due only if its deletion is forced.
-        if (obstacle !== undefined)
-          {return isYoung && verdict !== 'delete' ? { deletedFiles } : { deletedFiles, obstacle };}
+        if (obstacle !== undefined) {
+          return isYoung && verdict !== 'delete' ? { deletedFiles } : { deletedFiles, obstacle };
+        }
 
         reportLoss?.();
         if (mayLose) needs = undefined;

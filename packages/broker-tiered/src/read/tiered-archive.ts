@@ -32,6 +32,7 @@ import { Pool } from '@batonmq/remoting/internals';
 import type { Catalog } from '../catalog';
 import { logOffsetOf } from '../format/block';
 import type { Health } from '../health';
+import type { TieredSettings } from '../keys';
 import { findByKey } from './key-search';
 import { QueueReader, type QueueReaderDeps } from './queue-reader';
 import type { SegmentReader } from './segment-reader';
@@ -54,6 +55,7 @@ export class TieredArchive implements Archive {
   constructor(
     private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'tenants'>,
     { catalog, reader, health }: { catalog: Catalog; reader: SegmentReader; health: Health },
+    private readonly settings: Pick<TieredSettings, 'tieredStoreFileReservedTime'>,
   ) {
     this.keyQueries = new Pool(core.host.limits, declareLimit('tieredQueries'), MAX_KEY_QUERIES);
     this.waiting = new Pool(core.host.limits, declareLimit('tieredReads'), MAX_WAITING);
@@ -72,6 +74,10 @@ export class TieredArchive implements Archive {
     // With access control, a user must not get a share for each of its topics through the broker's own reads.
     const accountOf = (topic: string): string => (core.tenants.hasAccessControl ? BY_OFFSET : topic);
     this.deps = { store: core.store, catalog, reader, watched, accountOf };
+  }
+
+  get reservedHours(): number {
+    return this.settings.tieredStoreFileReservedTime;
   }
 
   get minLogOffset(): number {

@@ -18,7 +18,17 @@ import { masterOnly } from './topic-requests';
 
 export type GroupRequestDeps = Pick<
   BrokerCore,
-  'host' | 'topics' | 'groups' | 'offsets' | 'store' | 'offsetChanges' | 'role' | 'metadataLog' | 'limits' | 'budgets'
+  | 'host'
+  | 'topics'
+  | 'groups'
+  | 'offsets'
+  | 'members'
+  | 'store'
+  | 'offsetChanges'
+  | 'role'
+  | 'metadataLog'
+  | 'limits'
+  | 'budgets'
 >;
 
 /** As JSON. A page of 2,000 groups must fit in a frame. */
@@ -104,7 +114,7 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     await budgets.holding(request, async () => {
       for (const slice of limits.deletionSlices(names)) {
         limits.of(request).deletions('groups', slice);
-        const marks = givenUpMarks(deps, slice);
+        const marks = givenUpMarks(deps, slice, deps.members.topicsOf(slice));
         await metadataLog.commit([
           ...groups.deletion(...slice),
           ...(cleanOffset ? offsetChanges.removal(...slice) : []),

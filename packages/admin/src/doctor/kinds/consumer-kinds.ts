@@ -4,7 +4,7 @@ export const CONSUMER_KINDS = {
     severity: 'minor',
     section: 'growing-lag',
     what: 'no member of the group {group} is online, and {lag} {lag|message waits|messages wait} in {topics}',
-    why: 'they will be deleted unconsumed when retention expires',
+    why: 'they hold disk space, and can be deleted unconsumed once they have expired',
     remedy: 'start its consumers, unless they run on a schedule; {$consumerProgress} shows the backlog',
   },
   'messages-expired': {
@@ -18,14 +18,14 @@ export const CONSUMER_KINDS = {
     severity: 'major',
     section: 'growing-lag',
     what: '{lag} {lag|message waits|messages wait} for the group {group} in {queues}, beyond the read queues',
-    why: 'no consumer reads those queues, so the messages will be deleted unconsumed when retention expires',
+    why: 'no consumer reads those queues, so the messages hold disk space, and can be deleted unconsumed once they have expired',
     remedy: 'raise readQueueNums again, in the console or with mqadmin updateTopic, until the group has read them',
   },
   'group-missing': {
     severity: 'major',
     section: 'growing-lag',
     what: '{name} lacks the consumer group {group}, for which {lag} {lag|message waits|messages wait} there',
-    why: 'its consumers are rejected there, so the messages will be deleted unconsumed when retention expires',
+    why: 'its consumers are rejected there, so the messages hold disk space, and can be deleted unconsumed once they have expired',
     remedy:
       '{$createGroup}, with the settings that {$groupConfig} shows; its consumers may then start at the end, so reset each of its queues there, beginning with: {$rewindQueue}',
   },

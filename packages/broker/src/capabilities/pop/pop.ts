@@ -244,10 +244,10 @@ function partsOf(core: Core): PopDeps {
         : 0,
     recordStarts: (starts) => core.groupStarts.record(starts),
     whenStarted: (topic, group) => core.groupStarts.whenSafe(topic, group),
-    beforePop: ({ topic, group, begin }, charges) => {
+    beforePop: ({ topic, group, queueId, begin }, charges) => {
       core.givenUp.noteRead(topic, group);
       const getsWaiting = begin === 'last' && core.config.initPopOffsetByCheckMsgInMem;
-      if (getsWaiting) core.store.reads.attempt(() => core.groupStarts.beginIfFirst(topic, group, charges));
+      if (getsWaiting) core.store.reads.attempt(() => core.groupStarts.beginPops(topic, group, queueId, charges));
     },
     makeTopic: (name, queues) => {
       // The pop has normally counted this topic against its user's limit already. If a limit rejects the topic here,

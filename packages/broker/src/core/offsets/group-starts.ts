@@ -69,15 +69,22 @@ export class GroupStarts {
     return offsets.query(topic, group, queueId) ?? starts.find((one) => one.queueId === queueId)?.offset;
   }
 
-  /** Starts a popping group that asks for the end, if it is the topic's first. @throws NotCached */
-  beginIfFirst(topic: string, group: string, charges: Charges): void {
-    if (this.deps.offsets.width(`${topic}@${group}`) > 0 || this.isStatic(topic)) return;
+  /**
+   * Starts a popping group that asks for the end. A pop decides the start in the queues that it reads, unless the group
+   * is the topic's first.
+   * @param popped the queue of its first pop; negative for all
+   * @throws NotCached
+   */
+  beginPops(topic: string, group: string, popped: number, charges: Charges): void {
+    if (this.deps.offsets.width(`${topic}@${group}`) > 0 || this.isStatic(topic) || !this.deps.role.isMaster) return;
     const awaitedIn = this.awaitedBy(topic, group);
-    if (awaitedIn === undefined || !this.deps.role.isMaster) return;
-    const starts = this.queuesWithoutOffset(topic, group).map((queueId) => {
-      const offset = this.startIn(topic, queueId, 'end', awaitedIn(queueId)) ?? 0;
-      return { topic, group, queueId, offset };
-    });
+    const isLeftToPop = (queueId: number): boolean => awaitedIn === undefined && (popped < 0 || popped === queueId);
+    const starts = this.queuesWithoutOffset(topic, group)
+      .filter((queueId) => !isLeftToPop(queueId))
+      .map((queueId) => {
+        const offset = this.startIn(topic, queueId, 'end', awaitedIn?.(queueId)) ?? 0;
+        return { topic, group, queueId, offset };
+      });
     this.recordIfRoom(starts, -1, charges);
   }
 

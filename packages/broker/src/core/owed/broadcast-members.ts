@@ -2,6 +2,7 @@ import { copyString } from '@batonmq/host/internals';
 import type { Peer } from '@batonmq/remoting';
 import type { MetadataChange, MetadataTable } from '../metadata/metadata-table';
 import type { WithClients } from '../steps/clients';
+import { givenUpMarks } from './deleted-readers';
 import { MemberPosition } from './member-position';
 import type { Reader } from './needs';
 
@@ -21,13 +22,13 @@ const MAX_ID_LENGTH = 255;
 /** One member's positions in one topic. */
 export interface Member {
   readonly group: string;
-  readonly positionIn: (queueId: number) => Pick<Reader, 'offset' | 'unfinishedFrom' | 'isAbsent'> | undefined;
+  readonly positionIn: (queueId: number) => Pick<Reader, 'offset' | 'unfinishedFrom' | 'isAbsent'>;
 }
 
 interface Row {
   /** Epoch ms. */
   readonly seenMs: number;
-  /** By queue id. */
+  /** By queue id. Empty if an operator has given up its messages. */
   readonly queues: Readonly<Record<string, readonly [unfinishedFrom: number, offset: number]>>;
 }
 
@@ -52,10 +53,13 @@ interface MemberPull {
 
 type Deps = Pick<
   WithClients,
-  'host' | 'store' | 'role' | 'acks' | 'metadata' | 'metadataLog' | 'topics' | 'groups' | 'clients'
+  'host' | 'store' | 'role' | 'acks' | 'metadata' | 'metadataLog' | 'topics' | 'groups' | 'offsets' | 'clients'
 >;
 
-/** @param key `topic@group@clientId` */
+const keyOf = (topic: string, group: string, clientId: string): string =>
+  `${topic}@${group}@${clientId.slice(0, MAX_ID_LENGTH)}`;
+
+/** @param key see `keyOf` */
 function namesOf(key: string): { topic: string; group: string } {
   const [topic = '', group = ''] = key.split('@', 2);
   return { topic, group };
@@ -91,7 +95,7 @@ export class BroadcastMembers {
     const clientId = state?.messageModel === 'BROADCASTING' ? state.connections.get(peer.id)?.clientId : undefined;
     if (clientId === undefined || !role.isMaster) return;
 
-    const key = `${topic}@${group}@${clientId.slice(0, MAX_ID_LENGTH)}`;
+    const key = keyOf(topic, group, clientId);
     const nowMs = host.clock.monotonicMs();
     const offset = Math.max(0, Math.min(queueOffset, store.maxOffsetInQueue(topic, queueId)));
     const position = this.connected.get(key)?.queues.get(queueId);
@@ -110,32 +114,47 @@ export class BroadcastMembers {
   /** All members, for one search. */
   byTopic(): Map<string, Member[]> {
     const members = new Map<string, Member[]>();
-    for (const key of new Set([...this.table.keys(), ...this.connected.keys()])) {
+    const isSubscribed = this.subscriptions();
+    for (const key of this.keys()) {
       const { topic, group } = namesOf(key);
       const connected = this.connected.get(key);
       const saved = this.table.get(key)?.queues;
-      const isAbsent = connected === undefined || !this.isPresent(connected);
+      const isGivenUp = saved !== undefined && Object.keys(saved).length === 0;
+      const isAbsent = !isSubscribed(key) && (connected === undefined || !this.isPresent(connected));
       const positionIn: Member['positionIn'] = (queueId) => {
         const current = connected?.queues.get(queueId);
         if (current !== undefined) return { offset: current.offset, unfinishedFrom: current.unfinishedFrom, isAbsent };
-        const [unfinishedFrom = 0, offset] = saved?.[queueId] ?? [];
-        return offset === undefined ? undefined : { offset, unfinishedFrom, isAbsent: true };
+        const [unfinishedFrom, offset] = saved?.[queueId] ?? [];
+        if (offset !== undefined) return { offset, unfinishedFrom, isAbsent };
+        // The queue may be new to it, or one that it never reads.
+        return { offset: isGivenUp ? Infinity : 0, isAbsent: true };
       };
       members.getOrInsert(topic, []).push({ group, positionIn });
     }
     return members;
   }
 
-  /** Forgets the members of a group in a topic, until each of them pulls again. @returns the changes to commit */
-  forget(topic: string, group: string): MetadataChange[] {
-    const prefix = `${topic}@${group}@`;
-    for (const key of this.connected.keys()) if (key.startsWith(prefix)) this.disconnect(key);
-    return this.table.keys().flatMap((key) => (key.startsWith(prefix) ? [this.table.change(key, undefined)] : []));
+  /** The topics in which any of these groups has members. */
+  topicsOf(groups: readonly string[]): string[] {
+    const wanted = new Set(groups);
+    return [...this.keys()].map(namesOf).flatMap(({ topic, group }) => (wanted.has(group) ? topic : []));
+  }
+
+  /**
+   * Ends the claims of a group's members in a topic, until each of them pulls again. They remain its readers, because
+   * the topic would otherwise wait for a first group.
+   * @returns the changes to commit
+   */
+  giveUp(topic: string, group: string): MetadataChange[] {
+    const keys = [...this.keys()].filter((key) => key.startsWith(keyOf(topic, group, '')));
+    const nowMs = Math.floor(this.deps.store.expiryClock.nowMs());
+    for (const key of keys) this.disconnect(key);
+    return keys.map((key) => this.table.change(key, { seenMs: this.table.get(key)?.seenMs ?? nowMs, queues: {} }));
   }
 
   /** Call about once a second on the master. */
   save(): void {
-    const { host, store, topics, groups, acks, metadataLog } = this.deps;
+    const { host, store, topics, groups, offsets, acks, metadataLog } = this.deps;
     if ((this.connected.size === 0 && this.table.isEmpty) || acks.rejection() !== undefined) return;
     const nowMs = host.clock.monotonicMs();
     const seenMs = Math.floor(store.expiryClock.nowMs());
@@ -153,7 +172,13 @@ export class BroadcastMembers {
       const earlier = nowMs - connectedMs < RECENT_PULL_MS ? this.table.get(key)?.queues : undefined;
       return this.table.change(key, { seenMs, queues: { ...earlier, ...Object.fromEntries(pairs) } });
     });
-    if (!metadataLog.append([...this.forgotten(nowMs, seenMs), ...changes])) return;
+    const forgotten = this.dueToBeForgotten(nowMs, seenMs);
+    if (!metadataLog.append([...forgotten.map((key) => this.table.change(key, undefined)), ...changes])) return;
+    // What they have read must not wait for a first group again.
+    const left = forgotten.map((key) => namesOf(key).topic);
+    for (const { topic, group, queueId, offset } of givenUpMarks(this.deps, [], left)) {
+      offsets.commit(topic, group, queueId, offset);
+    }
     for (const [key, member] of due) {
       member.saveAtMs = nowMs + SAVE_IDLE_MS;
       if (!this.isPresent(member)) this.disconnect(key);
@@ -193,16 +218,32 @@ export class BroadcastMembers {
     return host.clock.monotonicMs() - pulledMs < RECENT_PULL_MS || connection.topics.includes(topic);
   }
 
-  /** The changes that delete the members which have been away for too long, or for longest if there are too many. */
-  private forgotten(nowMs: number, seenMs: number): MetadataChange[] {
+  private keys(): Set<string> {
+    return new Set([...this.table.keys(), ...this.connected.keys()]);
+  }
+
+  /** A slow member does not pull, so after a failover only its heartbeats show that it is there. */
+  private subscriptions(): (key: string) => boolean {
+    const byGroup = new Map<string, Set<string>>();
+    const keysOf = (group: string): Set<string> => {
+      const state = this.deps.clients.consumerGroup(group);
+      const connections = state?.messageModel === 'BROADCASTING' ? [...state.connections.values()] : [];
+      return new Set(connections.flatMap(({ clientId, topics }) => topics.map((one) => keyOf(one, group, clientId))));
+    };
+    return (key) => byGroup.getOrInsertComputed(namesOf(key).group, keysOf).has(key);
+  }
+
+  /** The members that have been away for too long, or for longest if there are too many. */
+  private dueToBeForgotten(nowMs: number, seenMs: number): string[] {
     const isFull = this.savedPositions() > MAX_POSITIONS;
     if (nowMs < this.forgetAtMs && !isFull) return [];
-    const absent = [...this.table.confirmed].filter(([key]) => !this.connected.has(key));
+    const isSubscribed = this.subscriptions();
+    const absent = [...this.table.confirmed].filter(([key]) => !this.connected.has(key) && !isSubscribed(key));
     const due = isFull
       ? absent.sort(([, a], [, b]) => a.seenMs - b.seenMs)
       : absent.filter(([, row]) => seenMs - row.seenMs >= FORGET_MS);
     this.forgetAtMs = due.length > MAX_CHANGES_AT_ONCE ? 0 : nowMs + MINUTE_MS;
-    return due.slice(0, MAX_CHANGES_AT_ONCE).map(([key]) => this.table.change(key, undefined));
+    return due.slice(0, MAX_CHANGES_AT_ONCE).map(([key]) => key);
   }
 
   private drop(matches: (names: { topic: string; group: string }) => boolean, logOffset: number): void {

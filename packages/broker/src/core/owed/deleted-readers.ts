@@ -16,11 +16,13 @@ export const isMarkGroup = (group: string): boolean => group.startsWith(MARK_PRE
 
 /**
  * Deleting the last group of a topic gives up the messages that it has then, but not later ones.
+ * @param broadcast the topics that lose broadcasting members, which have no offsets
  * @returns the offsets to commit once the deletion of `deleted` is confirmed
  */
 export function givenUpMarks(
   { offsets, topics, groups, store }: Pick<WithClients, 'offsets' | 'topics' | 'groups' | 'store'>,
   deleted: readonly string[],
+  broadcast: readonly string[],
 ): StartOffset[] {
   const leaving = new Set(deleted);
   const stays = (group: string): boolean =>
@@ -29,7 +31,7 @@ export function givenUpMarks(
     offsets.topicsOf(group).concat(liteGroupOf(groups.get(group)?.attributes)?.parent ?? []);
 
   const marks: StartOffset[] = [];
-  for (const topic of new Set(deleted.flatMap(topicsOf))) {
+  for (const topic of new Set([...deleted.flatMap(topicsOf), ...broadcast])) {
     const config = topic.startsWith(RETRY_PREFIX) ? undefined : topics.table.confirmed.get(topic);
     if (config === undefined || offsets.groupsOf(topic).some(stays)) continue;
     for (let queueId = 0; queueId < Math.max(config.readQueueNums, config.writeQueueNums); queueId++) {

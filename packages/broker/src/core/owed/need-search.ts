@@ -1,5 +1,5 @@
-import { isLmqTopic } from '@batonmq/broker-store/internals';
-import { parseLiteQueueName } from '@batonmq/message';
+import { isLmqTopic, reservedHoursOf } from '@batonmq/broker-store/internals';
+import { TRANS_CHECK_MAX_TIME_TOPIC, parseLiteQueueName } from '@batonmq/message';
 import { isInternalGroup, liteGroupOf, type TopicReader } from '@batonmq/protocol';
 import type { WithReaders } from '../steps/readers';
 import type { LiteReaders } from '../offsets/consumer-lag';
@@ -32,7 +32,6 @@ interface Source {
   /** The groups that have an offset in it, or are expected to get one. */
   readonly groups: readonly string[];
   readonly former: readonly string[];
-  readonly hasWaiting: boolean;
 }
 
 /** One search for the messages that readers need. It is complete only on a master. */
@@ -93,6 +92,7 @@ export class NeedSearch {
   private *allNames(): Generator<string> {
     const { topics, store } = this.core;
     for (const topic of topics.keys()) if (!isLmqTopic(topic)) yield topic;
+    if (topics.get(TRANS_CHECK_MAX_TIME_TOPIC) === undefined) yield TRANS_CHECK_MAX_TIME_TOPIC;
     for (const { name } of store.lmqs.list()) yield name;
   }
 
@@ -102,7 +102,8 @@ export class NeedSearch {
     for (const name of names) {
       yield undefined;
       const config = topics.get(name);
-      const count = isLmqTopic(name) ? 1 : config === undefined ? 0 : removedQueues.owingCount(config);
+      const hasOneQueue = isLmqTopic(name) || name === TRANS_CHECK_MAX_TIME_TOPIC;
+      const count = hasOneQueue ? 1 : config === undefined ? 0 : removedQueues.owingCount(config);
       let source: Source | undefined;
       for (let queueId = 0; queueId < count; queueId++) {
         if (store.maxOffsetInQueue(name, queueId) <= 0) continue;
@@ -125,7 +126,6 @@ export class NeedSearch {
       queueName,
       groups: retrying === undefined ? [...groups] : [retrying],
       former,
-      hasWaiting: isApplicationTopic(core, queueName) && !this.liteParents.has(queueName),
     };
   }
 
@@ -137,18 +137,27 @@ export class NeedSearch {
     const end = core.queues.maxOffsetInQueue(queueName, queueId);
     if (first >= end) return [];
 
-    const givenUpBelow = (group: string): number =>
-      this.queueOffsetAt(queueName, queueId, core.givenUp.below(topic, group));
+    const isReadable = queueId < (core.topics.get(queueName)?.readQueueNums ?? Infinity);
+    const givenUpBelow = (group: string): number => {
+      const logOffset = core.givenUp.below(topic, group);
+      // Reading the other queues does not renew the claim to one that is only written.
+      return this.queueOffsetAt(queueName, queueId, logOffset > 0 && !isReadable ? Infinity : logOffset);
+    };
     const readers = [...this.readersIn(source, queueId)].map((reader) => ({
       ...reader,
       givenUpBelow: givenUpBelow(reader.group),
     }));
-    let waiting: Waiting | undefined;
-    if (source.hasWaiting) {
-      const { kind, group, offset } = waitingIn(core, queueName, queueId, source.former);
-      waiting = { kind, group, offset: Math.max(offset, givenUpBelow('')) };
-    }
+    const found = this.waitingOf(source, queueId);
+    const waiting = found && { ...found, offset: Math.max(found.offset, givenUpBelow('')) };
     return needsOf({ first, end, readers, waiting, isDiagnostic: isDiagnosticTopic(core, topic) });
+  }
+
+  private waitingOf({ queueName, former }: Source, queueId: number): Waiting | undefined {
+    const { core } = this;
+    if (queueName === TRANS_CHECK_MAX_TIME_TOPIC) return { kind: 'discarded', group: '', offset: 0 };
+    if (core.queues.hasSource(queueName, queueId)) return { kind: 'values', group: '', offset: 0 };
+    const hasWaiting = isApplicationTopic(core, queueName) && !this.liteParents.has(queueName);
+    return hasWaiting ? waitingIn(core, queueName, queueId, former) : undefined;
   }
 
   /** @throws NotCached */
@@ -166,8 +175,7 @@ export class NeedSearch {
       yield { kind: 'group', group, offset, unfinishedFrom };
     }
     for (const { group, positionIn } of this.members.get(queueName) ?? []) {
-      const position = positionIn(queueId);
-      if (position !== undefined) yield { kind: 'member', group, ...position };
+      yield { kind: 'member', group, ...positionIn(queueId) };
     }
     for (const { group, offset } of this.liteReaders?.(queueName) ?? []) yield { kind: 'lite-group', group, offset };
   }
@@ -183,9 +191,20 @@ export class NeedSearch {
 /**
  * The needs for which the commit log must keep messages. An archive or a compacted queue has its own copy, and a
  * retention hold keeps popped messages on every replica.
+ * @throws NotCached
  */
-export function needsInLog({ queues }: WithReaders, { topic, queueName, queueId, needs }: NeededQueue): Need[] {
+export function needsInLog(core: WithReaders, { topic, queueName, queueId, needs }: NeededQueue): Need[] {
+  const { config, queues, store } = core;
+  if (queues.hasSource(queueName, queueId)) return [];
+  const unheld = needs.filter(({ kind, isReceived }) => kind === 'member' || !isReceived);
   // Lite topics are not archived.
-  const hasCopy = (queues.hasArchive && queueName === topic) || queues.hasSource(queueName, queueId);
-  return hasCopy ? [] : needs.filter(({ kind, isReceived }) => kind === 'member' || !isReceived);
+  if (!queues.hasArchive || queueName !== topic) return unheld;
+  if (config.fileReservedTime !== undefined || queues.archivedHours > reservedHoursOf(config)) return [];
+
+  // The archive keeps an expired file only for as long as the log has it.
+  const first = store.minOffsetInQueue(queueName, queueId);
+  const end = store.queueOffsetAt(queueName, queueId, store.unexpiredStart);
+  return unheld
+    .map((need) => ({ ...need, from: Math.max(need.from, first), to: Math.min(need.to, end) }))
+    .filter(({ from, to }) => from < to);
 }

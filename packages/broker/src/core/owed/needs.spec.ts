@@ -12,6 +12,11 @@ const LETTERS = { kind: 'dead-letters', group: 'billing', offset: 12 } as const;
 
 it.each<[string, Partial<QueueFacts>, string[]]>([
   ['nobody reads it', {}, ['topic  10-20 owed']],
+  [
+    'its values are compacted, and read',
+    { waiting: { ...UNREAD, kind: 'values' }, readers: [reader('billing', 20)] },
+    ['values  10-20 owed'],
+  ],
   ['it has only copies', { waiting: undefined }, []],
   ['its last group was deleted', { waiting: { ...UNREAD, offset: 15 } }, ['topic  15-20 owed']],
   [

@@ -17,9 +17,15 @@ export interface Reader {
   readonly givenUpBelow: number;
 }
 
-/** Messages that wait without a reader: dead letters for an operator, and others for the topic's first group. */
+/**
+ * Messages that wait without a reader:
+ * - `topic`: for the topic's first group
+ * - `dead-letters`: for an operator, who still sees them listed when a group has read them
+ * - `values`: those of a compacted topic, for every later reader
+ * - `discarded`: transactions that stayed undecided for days. Any crashed producer leaves one, so they stop no sends
+ */
 export interface Waiting {
-  readonly kind: 'topic' | 'dead-letters';
+  readonly kind: 'topic' | 'dead-letters' | 'values' | 'discarded';
   /** The group whose dead letters they are; otherwise empty. */
   readonly group: string;
   /** The messages before it were handled or given up. */
@@ -65,9 +71,12 @@ export function needsOf({ first, end, readers, waiting, isDiagnostic }: QueueFac
     add({ kind, group, from: Math.max(unfinishedFrom, givenUpBelow), to: offset, isOwed, isReceived: true });
   }
 
-  // A group that reads dead letters does not handle them for the operator, who still sees them listed.
-  if (waiting !== undefined && (waiting.kind === 'dead-letters' || readers.length === 0)) {
-    add({ kind: waiting.kind, group: waiting.group, from: waiting.offset, to: end, isOwed: true, isReceived: false });
+  if (waiting !== undefined) {
+    const { kind, group, offset } = waiting;
+    const outlastsReaders = kind === 'dead-letters' || kind === 'values';
+    if (outlastsReaders || readers.length === 0) {
+      add({ kind, group, from: offset, to: end, isOwed: kind !== 'discarded', isReceived: false });
+    }
   }
   return needs.sort((a, b) => a.from - b.from);
 }

@@ -15,6 +15,12 @@ export const isDeletedGroup = ({ groups }: Pick<WithClients, 'groups'>, group: s
 export const isBroadcasting = ({ clients }: Pick<WithClients, 'clients'>, group: string): boolean =>
   clients.reportedGroup(group)?.messageModel === 'BROADCASTING';
 
+/** Its offsets in other topics may be those of clustering members that are offline. */
+function broadcastsIn(deps: Pick<WithClients, 'clients'>, group: string, topic: string): boolean {
+  const connections = isBroadcasting(deps, group) ? deps.clients.reportedGroup(group)?.connections : undefined;
+  return connections?.values().some(({ topics }) => topics.includes(topic)) ?? false;
+}
+
 /** Traces, and the copies of replies. */
 export const isDiagnosticTopic = ({ topics, config }: TopicReaderDeps, topic: string): boolean =>
   topics.isShared(topic) || topic === config.msgTraceTopicName;
@@ -23,7 +29,7 @@ export const isDiagnosticTopic = ({ topics, config }: TopicReaderDeps, topic: st
 export function committedGroupsOf(deps: TopicReaderDeps, topic: string): { current: string[]; former: string[] } {
   const groups = deps.offsets.groupsOf(topic).filter((group) => group === GIVEN_UP || !isInternalGroup(group));
   const { current = [], former = [] } = Object.groupBy(groups, (group) =>
-    group === GIVEN_UP || isDeletedGroup(deps, group) || isBroadcasting(deps, group) ? 'former' : 'current',
+    group === GIVEN_UP || isDeletedGroup(deps, group) || broadcastsIn(deps, group, topic) ? 'former' : 'current',
   );
   return { current, former };
 }

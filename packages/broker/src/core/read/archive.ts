@@ -38,6 +38,8 @@ export interface KeyQuery {
 export interface Archive {
   /** It has no record below this commit log offset. */
   readonly minLogOffset: number;
+  /** For how long it keeps a message that the local log no longer has, counted from its store time. */
+  readonly reservedHours: number;
   /** Undefined if the archive has nothing of the queue. Does no I/O. */
   queue(topic: string, queueId: number): ArchivedQueue | undefined;
   /** The record that the archive's index has at this commit log offset, which comes from a client. @throws NotLoaded */

@@ -54,6 +54,11 @@ export class Queues {
     return this.archive !== undefined;
   }
 
+  /** For how long the archive keeps a message; 0 without one. */
+  get archivedHours(): number {
+    return this.archive?.reservedHours ?? 0;
+  }
+
   /** Whether a queue is read from a `QueueSource`. */
   hasSource(topic: string, queueId: number): boolean {
     return this.find(topic, queueId) !== undefined;

@@ -99,8 +99,9 @@ export class DeadLetterMover implements Mover {
       if (stored.includes(false) || !isSameTopic() || !role.isMaster) return false;
       movedBelow = next;
       const holder = holderOf({ kind: 'dead-letters', group }, topic);
-      if (config.fileReservedTime === undefined)
-        {this.deleted.note([{ holder, isOwed: true, count: records.length - kept.length }]);}
+      if (config.fileReservedTime === undefined) {
+        this.deleted.note([{ holder, isOwed: true, count: records.length - kept.length }]);
+      }
       offsets.commit(topic, TOOLS_GROUP, queueId, Math.max(next, offsets.query(topic, TOOLS_GROUP, queueId) ?? 0));
     }
     return movedBelow >= letters.end;

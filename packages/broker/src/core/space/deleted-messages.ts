@@ -48,7 +48,8 @@ export class DeletedMessages {
         if (need.isReceived || need.from >= end) continue;
         const whose = { holder: holderOf(need, queue.topic), isOwed: need.isOwed };
         const key = keyOf(whose);
-        if (!counted.has(key)) losses.getOrInsert(key, { ...whose, count: 0 }).count += end - need.from;
+        if (!counted.has(key))
+          {losses.getOrInsert(key, { ...whose, count: 0 }).count += Math.min(end, need.to) - need.from;}
         counted.add(key);
       }
     });
@@ -68,7 +69,15 @@ export class DeletedMessages {
       const fields = { holder: kind, group, topic, messages: loss.count };
       // Every redeployment leaves absent members, so their losses are mostly none.
       if (loss.isOwed) log.warn(fields, 'deleted owed messages that had expired, because the disk needs their space');
-      else log.info(fields, 'deleted unread traces or messages of absent members, because the disk needs their space');
+      else log.info(fields, 'deleted unread messages that are owed to nobody, because the disk needs their space');
+    }
+  }
+
+  /** For a slave. Consumers still get these messages from the master, so they are no loss yet. */
+  noteLacking(losses: readonly Loss[]): void {
+    for (const { holder, count } of losses.filter(({ isOwed }) => isOwed).slice(0, MAX_LOGGED_AT_ONCE)) {
+      const fields = { holder: holder.kind, group: holder.group, topic: holder.topic, messages: count };
+      this.core.host.log.warn(fields, "deleted this slave's copy of expired owed messages; a failover would lose them");
     }
   }
 

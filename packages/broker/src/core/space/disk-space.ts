@@ -90,9 +90,8 @@ export class DiskSpace implements OwedLog, LifecycleHooks {
   }
 
   async beforeLoss(end: number): Promise<() => void> {
-    // Consumers still get from the master what only a slave has deleted.
-    const losses = this.core.role.isMaster ? await this.deleted.findBelow(end).catch(this.warn) : undefined;
-    return () => this.deleted.note(losses ?? []);
+    const losses = (await this.deleted.findBelow(end).catch(this.warn)) ?? [];
+    return () => (this.core.role.isMaster ? this.deleted.note(losses) : this.deleted.noteLacking(losses));
   }
 
   givenUpBelow(holdName: string): number {
@@ -154,8 +153,9 @@ export class DiskSpace implements OwedLog, LifecycleHooks {
     const { role, config, store } = this.core;
     const { current, epoch, masterAddress } = role;
     if (this.scope.hasEnded || current === 'none') return UNKNOWN;
-    if (current === 'slave')
-      {return masterAddress === '' ? UNKNOWN : this.asSlave.run(masterAddress, offsets, this.scope);}
+    if (current === 'slave') {
+      return masterAddress === '' ? UNKNOWN : this.asSlave.run(masterAddress, offsets, this.scope);
+    }
 
     const keepsExpired = offsets.keptFrom !== undefined && config.fileReservedTime === undefined;
     const keptFrom = Math.max(offsets.keptFrom ?? 0, keepsExpired ? 0 : store.unexpiredStart);

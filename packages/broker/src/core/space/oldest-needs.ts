@@ -25,13 +25,15 @@ export async function findOldestNeeds(
 ): Promise<OldestNeeds> {
   const { store } = core;
   const oldest: OldestNeeds = { unread: NOTHING_OWED, letters: NOTHING_OWED, unowedFrom: Infinity };
+  // A move would pass over the earlier letters that only the archive has.
+  const movesLetters = !core.queues.hasArchive;
   await search.forEach((queue) => {
     const { topic, queueName, queueId } = queue;
     const firstKept = keptFrom > store.log.minOffset() ? store.queueOffsetAt(queueName, queueId, keptFrom) : 0;
     const needs = needsInLog(core, queue).filter(({ to }) => to > firstKept);
     // They are sorted, so the first of each class is the only one to look up.
     const classes = Object.groupBy(needs, ({ kind, isOwed }) =>
-      !isOwed ? 'unowed' : kind === 'dead-letters' ? 'letters' : 'unread',
+      !isOwed ? 'unowed' : kind === 'dead-letters' && movesLetters ? 'letters' : 'unread',
     );
     const [unread, letters, unowed] = [classes.unread, classes.letters, classes.unowed].map((some): Owed => {
       const need = some?.[0];

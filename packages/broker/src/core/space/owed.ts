@@ -20,7 +20,8 @@ export const NOTHING_OWED: Owed = { offset: Infinity };
 
 export const older = (a: Owed, b: Owed): Owed => (b.offset < a.offset ? b : a);
 
-/** The members of a broadcasting group are given up as a group. */
+/** Says how a need is given up: that of a broadcasting member with its group, and what has no reader with its topic. */
 export function holderOf({ kind, group }: Pick<Need, 'kind' | 'group'>, topic: string): SpaceHolder {
-  return { kind: kind === 'member' ? 'group' : kind, group, topic, work: '' };
+  const isOfTopic = kind === 'values' || kind === 'discarded';
+  return { kind: isOfTopic ? 'topic' : kind === 'member' ? 'group' : kind, group, topic, work: '' };
 }

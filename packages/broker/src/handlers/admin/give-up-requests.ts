@@ -1,8 +1,9 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
-import { LMQ_PREFIX, TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message';
+import { DLQ_PREFIX, LMQ_PREFIX, TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
+import { committedGroupsOf } from '../../core/owed/topic-readers';
 import { mayBeGivenUp } from '../../core/space/master-release';
 import { masterOnly } from '../topic-requests';
 
@@ -15,9 +16,10 @@ export function routeGiveUpRequests(core: BrokerCore): void {
   requests.handle(Requests.GiveUpMessages, ({ header: { topic, group = '' }, request }) => {
     masterOnly(role);
     requireKnown(core, topic, group);
+    if (group === '') requireWaiting(core, topic);
     return budgets.holding(request, async () => {
       // Otherwise the other members' pulls would renew the claim of one that is stuck.
-      await metadataLog.commit([givenUp.change(topic, group), ...members.forget(topic, group)]);
+      await metadataLog.commit([givenUp.change(topic, group), ...members.giveUp(topic, group)]);
       store.cleanSoon();
       return { code: ResponseCode.SUCCESS };
     });
@@ -56,4 +58,12 @@ function requireKnown({ topics, groups, clients, popSubscriptions }: BrokerCore,
   if (group !== '' && groups.get(group) === undefined && !isOnline) {
     throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `this replica group has no group ${group}`);
   }
+}
+
+/** A forgotten `-g` would free nothing. @throws RequestRejected */
+function requireWaiting(core: BrokerCore, topic: string): void {
+  if (topic.startsWith(DLQ_PREFIX) || core.queues.hasSource(topic, 0)) return;
+  const [reader] = committedGroupsOf(core, topic).current;
+  if (reader !== undefined)
+    {throw invalid(`expected a group, because ${topic} has readers, such as ${reader}; name one`);}
 }

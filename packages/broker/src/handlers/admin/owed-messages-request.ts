@@ -1,4 +1,3 @@
-import { TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message';
 import { Requests, type OwedMessages, type TopicReader } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
@@ -31,16 +30,7 @@ export function routeOwedMessagesRequest(core: BrokerCore): void {
 }
 
 async function examine(core: BrokerCore, readersElsewhere: readonly TopicReader[]): Promise<OwedMessages> {
-  const { store, topics, queues } = core;
   const { lists, pending } = await findOwed(core, readersElsewhere);
-  const discardedTransactions = await store.reads.complete(() => countKept(core, TRANS_CHECK_MAX_TIME_TOPIC, 0));
-  const compacted = new Set<string>();
-  await store.reads.forEach(topics.all(), ({ topicName: topic, readQueueNums, writeQueueNums }) => {
-    for (let queueId = 0; queueId < Math.max(readQueueNums, writeQueueNums); queueId++) {
-      if (queues.hasSource(topic, queueId) && countKept(core, topic, queueId) > 0) compacted.add(topic);
-    }
-  });
-
   let omitted = 0;
   const listed = <T>(all: readonly T[]): T[] => {
     omitted += Math.max(0, all.length - MAX_LISTED);
@@ -48,19 +38,19 @@ async function examine(core: BrokerCore, readersElsewhere: readonly TopicReader[
   };
   const sorted = (name: ListName): Backlog[] =>
     [...(lists.get(name)?.values() ?? [])].sort((a, b) => b.count - a.count);
-  const unread = sorted('topicsWithoutReaders').map(({ topic }) => topic);
+  const topicsOf = (name: ListName): string[] => sorted(name).map(({ topic }) => topic);
   const shown = {
     backlogs: listed(sorted('backlogs')),
     deadLetters: listed(sorted('deadLetters')),
     unsubscribedBacklogs: listed(sorted('unsubscribedBacklogs')),
     unowedBacklogs: listed(sorted('unowedBacklogs')),
-    compactedTopics: listed([...compacted]),
-    topicsWithoutReaders: listed(unread.filter((topic) => !compacted.has(topic))),
+    compactedTopics: listed(topicsOf('compactedTopics')),
+    topicsWithoutReaders: listed(topicsOf('topicsWithoutReaders')),
   };
-  return { ...shown, pending, discardedTransactions, omitted };
+  return { ...shown, pending, discardedTransactions: sorted('discardedTransactions')[0]?.count ?? 0, omitted };
 }
 
-type ListName = 'backlogs' | 'deadLetters' | 'unsubscribedBacklogs' | 'unowedBacklogs' | 'topicsWithoutReaders';
+type ListName = Exclude<keyof OwedMessages, 'pending' | 'omitted'>;
 
 /** By list, and then by `topic@group`. */
 type Lists = Map<ListName, Map<string, Backlog>>;
@@ -92,6 +82,8 @@ async function findOwed(
 async function countNeeds(core: BrokerCore, search: NeedSearch): Promise<Lists> {
   const subscriptions = new Backlogs(core);
   const listOf = ({ kind, group, isOwed }: Need, topic: string): ListName => {
+    if (kind === 'discarded') return 'discardedTransactions';
+    if (kind === 'values') return 'compactedTopics';
     if (!isOwed) return 'unowedBacklogs';
     if (kind === 'dead-letters') return 'deadLetters';
     if (kind === 'topic') return 'topicsWithoutReaders';
@@ -114,15 +106,4 @@ async function countNeeds(core: BrokerCore, search: NeedSearch): Promise<Lists> 
     }
   });
   return lists;
-}
-
-/** The messages of a queue whose content is worth keeping even when it has been read. @throws NotCached */
-function countKept({ queues, store, givenUp }: BrokerCore, topic: string, queueId: number): number {
-  const givenUpBelow = givenUp.below(topic, '');
-  if (givenUpBelow === Infinity) return 0;
-  const first = givenUpBelow > 0 ? store.queueOffsetAt(topic, queueId, givenUpBelow) : 0;
-  return Math.max(
-    0,
-    queues.maxOffsetInQueue(topic, queueId) - Math.max(first, queues.minOffsetInQueue(topic, queueId)),
-  );
 }

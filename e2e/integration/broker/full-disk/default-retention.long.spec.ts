@@ -100,7 +100,9 @@ describe('without fileReservedTime', () => {
         objectStoreBucket: 'simulated',
         tieredStoreDeleteFileInterval: '60000',
       },
-      prepare: ({ world }) => void (objects = SimulatedObjectStore.of(world)),
+      prepare({ world }) {
+        objects = SimulatedObjectStore.of(world);
+      },
     });
     await at.send('declined');
     await at.catchUp({ maxRetries: 0 }, () => {

@@ -20,7 +20,7 @@ const DIGESTS = {
   [`${BROKER}/format-2-properties`]: '5849ddabc9c4cb36',
   [`${BROKER}/format-3`]: '038c1dafe2251c43',
   [`${BROKER}/format-3-properties`]: '5849ddabc9c4cb36',
-  [`${BROKER}/format-4`]: '5f4e9f616ff29b41',
+  [`${BROKER}/format-4`]: '958de92131795fb2',
   [`${BROKER}/format-4-properties`]: '5fc5682e903110d4',
   [`${CONTROLLER}/format-1`]: 'ff5b34c5479cb5f5',
   [`${CONTROLLER}/format-1-2fa818a7`]: 'ffe6b6d02ecda009',

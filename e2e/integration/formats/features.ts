@@ -244,7 +244,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
       const shrinking = core.topics.get('Shrinking');
       if (shrinking === undefined) return expect(core.givenUp.below('Ignored', '')).toBe(0);
       expect(core.givenUp.below('Ignored', '')).toBe(Infinity);
-      expect(core.members.byTopic().get('Shrinking')?.[0]?.positionIn(1)).toMatchObject({ offset: 0, isAbsent: true });
+      expect(core.members.byTopic().get('Shrinking')?.[0]?.positionIn(1)).toMatchObject({ offset: 0 });
       expect([shrinking.readQueueNums, core.removedQueues.drainingFrom(shrinking)]).toEqual([2, 1]);
     },
   },

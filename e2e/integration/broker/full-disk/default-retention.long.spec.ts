@@ -94,6 +94,7 @@ describe('without fileReservedTime', () => {
   it('tiered storage shortens the life of no owed message', async () => {
     let objects: SimulatedObjectStore;
     const at = await fillingDisk({
+      brokers: 2,
       capabilities: [...capabilities, tieredStorage((settings, host) => objects.open(settings, host))],
       brokerProperties: {
         tieredStorageLevel: 'NOT_IN_DISK',
@@ -110,17 +111,18 @@ describe('without fileReservedTime', () => {
     });
     const sent = await at.sendFiles(4);
     await at.pass(90_000);
-    await at.passDays();
+    await at.passDays(at.cluster.brokers.toSorted((one) => (one === at.cluster.master ? 1 : -1)));
+    expect(at.deletedFiles()).toEqual([0, 0]);
     await at.pass(200_000);
     expect([await at.catchUp(), await at.run(at.admin.deadLetters.count('billing'))]).toEqual([sent, 1]);
 
     at.fillTo(87);
     await at.pass();
-    expect(at.files()).toEqual([1]);
+    expect(at.files()).toEqual([1, 1]);
     expect(at.metric('batonmq_storage_unread_deleted_total')).toMatchObject([{ labels: { holder: 'dead-letters' } }]);
   });
 
-  it('a discarded transaction stays until sends would be rejected', async () => {
+  it.each(['sends would be rejected', 'it expires'])('a discarded transaction stays until %s', async (end) => {
     allowErrorLogs(/discard/);
     const at = await fillingDisk({ brokerProperties: { transactionCheckMax: '1' } });
     const producer = new Producer({ ...at.client, group: 'shop', checkTransaction: async () => 'unknown' });
@@ -131,8 +133,8 @@ describe('without fileReservedTime', () => {
     at.fillTo(87);
     await at.pass();
     expect(await at.run(at.admin.owedMessagesOf(at.address))).toMatchObject({ discardedTransactions: 1 });
-    at.fillTo(90);
-    await at.pass();
+    at.fillTo(end === 'it expires' ? 0 : 90);
+    await (end === 'it expires' ? at.passDays() : at.pass());
     expect([at.files(), await at.rejection()]).toEqual([[1], '']);
   });
 
@@ -149,6 +151,14 @@ describe('without fileReservedTime', () => {
     await at.run(at.admin.brokers.giveUpMessages(at.address, { topic: 'prices' }));
     await at.pass();
     expect(at.master().core.topics.get('prices')).toMatchObject({ readQueueNums: 1 });
+
+    await at.run(at.producer.send({ topic: 'prices', keys: 'pen', body: '2' }));
+    await at.run(at.admin.brokers.giveUpMessages(at.address, { topic: 'prices' }));
+    await at.catchUp({ topic: 'prices' });
+    await at.sendFiles(2);
+    await at.catchUp();
+    await at.passDays();
+    expect(await at.run(at.admin.owedMessagesOf(at.address))).toMatchObject({ compactedTopics: [] });
   });
 
   it('a large disk takes sends and keeps owed messages for as long as a few GiB are free', async () => {
@@ -214,19 +224,26 @@ describe('a broadcasting member', () => {
     expect(at.files()).toEqual([1, 1]);
   });
 
-  it('is owed its backlog after a failover, although it is too slow to pull', async () => {
-    const at = await fillingDisk({ brokers: 2 });
+  it('is owed its backlog across restarts and days, although it is too slow to pull', async () => {
+    const at = await fillingDisk();
     await at.cluster.createTopic('prices', 1);
     const consumer = await at.consume({ ...member, from: 'first' }, () => new Promise(() => {}));
     consumer.on('error', () => {});
     await at.fillBuffer('prices');
     await at.sendFiles(3, { topic: 'prices' });
     await at.pass();
-    at.cluster.master!.start();
-    await at.pass(90_000);
+    const backlogs = async () => (await at.run(at.admin.owedMessagesOf(at.address))).backlogs;
+    const owed = await backlogs();
     at.fillTo(92);
-    await at.pass();
+    at.cluster.master!.start();
+    await at.pass(180_000);
     expect(await at.rejection()).toContain('the group caches has not read');
+
+    at.fillTo(0);
+    await at.passDays();
+    at.cluster.master!.start();
+    await at.pass(180_000);
+    expect(await backlogs()).toEqual(owed);
   });
 
   it('finds the messages of a queue that was added while it was away', async () => {
@@ -257,6 +274,19 @@ describe('a broadcasting member', () => {
     await at.pass(70_000);
     expect(at.master().core.members.byTopic().size).toBe(0);
     expect(await at.run(at.admin.owedMessagesOf(at.address))).toMatchObject({ topicsWithoutReaders: [] });
+  });
+
+  it('leaves what it has not read to the first group when it is forgotten', async () => {
+    const at = await fillingDisk();
+    await at.cluster.createTopic('prices', 1);
+    await at.catchUp(member);
+    await at.pass();
+    await at.passDays();
+    const sent = await at.sendFiles(3, { topic: 'prices' });
+    await at.pass(70_000);
+    at.fillTo(92);
+    await at.pass();
+    expect(await at.catchUp({ topic: 'prices' })).toEqual(sent);
   });
 
   it('does not end the claim that offline clustering members of its group have in another topic', async () => {

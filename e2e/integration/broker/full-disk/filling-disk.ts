@@ -88,13 +88,13 @@ export async function fillingDisk(options: Parameters<typeof clientFixture>[0] =
         return Math.ceil((log.maxOffset() - log.minOffset()) / FILE_BYTES);
       }),
     /** Lets four days pass, and the brokers delete what they want to. */
-    async passDays(): Promise<void> {
+    async passDays(inOrder = cluster.brokers): Promise<void> {
       cluster.world.shiftWallClocks(DAYS_MS);
       // A step of the clock counts only after an hour.
       for (const { service } of cluster.brokers) {
         Object.assign(service!.store.expiryClock, { trustedOffsetMs: Infinity });
       }
-      for (const { address } of cluster.brokers) {
+      for (const { address } of inOrder) {
         await run(admin.brokers.deleteExpiredCommitLog(address)).catch(() => {});
       }
     },

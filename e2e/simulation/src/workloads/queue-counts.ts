@@ -15,11 +15,18 @@ export const queueCounts: Workload = {
     const client = (await topic.createGroup(consumerGroup)).to(() => context.masterAddress());
     const model = topic.model.subscribeByPull(consumerGroup);
 
+    /** Undefined if the master has not answered. */
+    const readQueues = async (): Promise<number | undefined> => {
+      const { ok, body } = await admin.call(RequestCode.GET_TOPIC_CONFIG, { topic: topic.name });
+      return ok ? (readJson(body) as { readQueueNums: number }).readQueueNums : undefined;
+    };
+
     for (let queueId = 0; queueId < QUEUES; queueId++) {
       const queue = { topic: topic.name, consumerGroup, queueId };
       let offset = topic.firstOffset(queueId);
       context.consume(async () => {
-        // A pull of a queue that is gone fails, and leaves the offset as it is.
+        // A pull of a queue that has just gone fails, and leaves the offset as it is.
+        if (queueId >= ((await readQueues()) ?? QUEUES)) return context.sleep(300);
         const { next, messages } = await client.pull(queue, offset);
         offset = next;
         for (const { body } of messages) model.commit(model.deliver(body));
@@ -38,9 +45,7 @@ export const queueCounts: Workload = {
 
     context.eventually(async () => {
       await resize(1);
-      const { ok, body } = await admin.call(RequestCode.GET_TOPIC_CONFIG, { topic: topic.name });
-      const isDrained = ok && (readJson(body) as { readQueueNums: number }).readQueueNums === 1;
-      return isDrained ? [] : ['the removed queues stay in the route, although they have been read'];
+      return (await readQueues()) === 1 ? [] : ['the removed queues stay in the route, although they have been read'];
     });
   },
 };

@@ -22,12 +22,12 @@ const MAX_ID_LENGTH = 255;
 /** One member's positions in one topic. */
 export interface Member {
   readonly group: string;
-  readonly positionIn: (queueId: number) => Pick<Reader, 'offset' | 'unfinishedFrom' | 'isAbsent'>;
+  readonly positionIn: (queueId: number) => Pick<Reader, 'offset' | 'unfinishedFrom' | 'isAbsent'> | undefined;
 }
 
 interface Row {
-  /** Epoch ms. */
-  readonly seenMs: number;
+  /** When it went away, in epoch ms; undefined while it is present. */
+  readonly leftMs?: number | undefined;
   /** By queue id. Empty if an operator has given up its messages. */
   readonly queues: Readonly<Record<string, readonly [unfinishedFrom: number, offset: number]>>;
 }
@@ -56,6 +56,8 @@ type Deps = Pick<
   'host' | 'store' | 'role' | 'acks' | 'metadata' | 'metadataLog' | 'topics' | 'groups' | 'offsets' | 'clients'
 >;
 
+const isGivenUp = ({ queues }: Row): boolean => Object.keys(queues).length === 0;
+
 const keyOf = (topic: string, group: string, clientId: string): string =>
   `${topic}@${group}@${clientId.slice(0, MAX_ID_LENGTH)}`;
 
@@ -74,7 +76,9 @@ export class BroadcastMembers {
   private readonly savedPositions: () => number;
   private readonly connected = new Map<string, Connected>();
   private connectedPositions = 0;
-  private forgetAtMs = 0;
+  private reviewAtMs = 0;
+  /** Monotonic. A new master has no heartbeats until then, so it believes the saved rows. */
+  private unheardUntilMs = Infinity;
 
   constructor(private readonly deps: Deps) {
     const { metadata, topics, groups } = deps;
@@ -114,20 +118,20 @@ export class BroadcastMembers {
   /** All members, for one search. */
   byTopic(): Map<string, Member[]> {
     const members = new Map<string, Member[]>();
-    const isSubscribed = this.subscriptions();
+    const isHeard = this.heard();
     for (const key of this.keys()) {
       const { topic, group } = namesOf(key);
       const connected = this.connected.get(key);
-      const saved = this.table.get(key)?.queues;
-      const isGivenUp = saved !== undefined && Object.keys(saved).length === 0;
-      const isAbsent = !isSubscribed(key) && (connected === undefined || !this.isPresent(connected));
+      const saved = this.table.get(key);
+      const isAbsent = !isHeard(key) && (connected === undefined || !this.isPresent(connected));
       const positionIn: Member['positionIn'] = (queueId) => {
         const current = connected?.queues.get(queueId);
         if (current !== undefined) return { offset: current.offset, unfinishedFrom: current.unfinishedFrom, isAbsent };
-        const [unfinishedFrom, offset] = saved?.[queueId] ?? [];
+        const [unfinishedFrom, offset] = saved?.queues[queueId] ?? [];
         if (offset !== undefined) return { offset, unfinishedFrom, isAbsent };
-        // The queue may be new to it, or one that it never reads.
-        return { offset: isGivenUp ? Infinity : 0, isAbsent: true };
+        if (saved !== undefined && isGivenUp(saved)) return { offset: Infinity };
+        // The queue may have been added while it was away.
+        return isAbsent ? { offset: 0, isAbsent } : undefined;
       };
       members.getOrInsert(topic, []).push({ group, positionIn });
     }
@@ -147,17 +151,17 @@ export class BroadcastMembers {
    */
   giveUp(topic: string, group: string): MetadataChange[] {
     const keys = [...this.keys()].filter((key) => key.startsWith(keyOf(topic, group, '')));
-    const nowMs = Math.floor(this.deps.store.expiryClock.nowMs());
     for (const key of keys) this.disconnect(key);
-    return keys.map((key) => this.table.change(key, { seenMs: this.table.get(key)?.seenMs ?? nowMs, queues: {} }));
+    return keys.map((key) => this.table.change(key, { ...this.table.get(key), queues: {} }));
   }
 
   /** Call about once a second on the master. */
   save(): void {
-    const { host, store, topics, groups, offsets, acks, metadataLog } = this.deps;
-    if ((this.connected.size === 0 && this.table.isEmpty) || acks.rejection() !== undefined) return;
+    const { host, store, topics, groups, acks, metadataLog } = this.deps;
     const nowMs = host.clock.monotonicMs();
-    const seenMs = Math.floor(store.expiryClock.nowMs());
+    this.unheardUntilMs = Math.min(this.unheardUntilMs, nowMs + RECENT_PULL_MS);
+    if ((this.connected.size === 0 && this.table.isEmpty) || acks.rejection() !== undefined) return;
+    const wallMs = Math.floor(store.expiryClock.nowMs());
     const due: [string, Connected][] = [];
     for (const [key, member] of this.connected) {
       const exists = topics.get(member.topic) !== undefined && groups.get(member.group) !== undefined;
@@ -166,29 +170,27 @@ export class BroadcastMembers {
       if (due.length >= MAX_CHANGES_AT_ONCE) break;
     }
 
-    const changes = due.map(([key, { queues, connectedMs }]) => {
+    const changes = due.map(([key, member]) => {
+      const { queues, connectedMs } = member;
       const pairs = [...queues].map(([id, { unfinishedFrom, offset }]) => [id, [unfinishedFrom, offset]] as const);
       // A member that has just returned may not have pulled each of its queues yet.
       const earlier = nowMs - connectedMs < RECENT_PULL_MS ? this.table.get(key)?.queues : undefined;
-      return this.table.change(key, { seenMs, queues: { ...earlier, ...Object.fromEntries(pairs) } });
+      const leftMs = this.isPresent(member) ? undefined : wallMs;
+      return this.table.change(key, { leftMs, queues: { ...earlier, ...Object.fromEntries(pairs) } });
     });
-    const forgotten = this.dueToBeForgotten(nowMs, seenMs);
-    if (!metadataLog.append([...forgotten.map((key) => this.table.change(key, undefined)), ...changes])) return;
-    // What they have read must not wait for a first group again.
-    const left = forgotten.map((key) => namesOf(key).topic);
-    for (const { topic, group, queueId, offset } of givenUpMarks(this.deps, [], left)) {
-      offsets.commit(topic, group, queueId, offset);
-    }
+    if (!metadataLog.append(changes)) return;
     for (const [key, member] of due) {
       member.saveAtMs = nowMs + SAVE_IDLE_MS;
       if (!this.isPresent(member)) this.disconnect(key);
     }
+    if (nowMs >= this.reviewAtMs || this.savedPositions() > MAX_POSITIONS) this.review(nowMs, wallMs);
   }
 
   /** Call when this broker is no longer master. */
   disconnectAll(): void {
     this.connected.clear();
     this.connectedPositions = 0;
+    this.unheardUntilMs = Infinity;
   }
 
   private connect(key: string, peer: Peer, nowMs: number): Connected {
@@ -223,27 +225,50 @@ export class BroadcastMembers {
   }
 
   /** A slow member does not pull, so after a failover only its heartbeats show that it is there. */
-  private subscriptions(): (key: string) => boolean {
+  private heard(): (key: string) => boolean {
+    const isUnheard = this.deps.host.clock.monotonicMs() < this.unheardUntilMs;
     const byGroup = new Map<string, Set<string>>();
     const keysOf = (group: string): Set<string> => {
       const state = this.deps.clients.consumerGroup(group);
       const connections = state?.messageModel === 'BROADCASTING' ? [...state.connections.values()] : [];
       return new Set(connections.flatMap(({ clientId, topics }) => topics.map((one) => keyOf(one, group, clientId))));
     };
-    return (key) => byGroup.getOrInsertComputed(namesOf(key).group, keysOf).has(key);
+    const wasPresent = (row: Row | undefined): boolean => row !== undefined && row.leftMs === undefined;
+    return (key) =>
+      (isUnheard && !this.connected.has(key) && wasPresent(this.table.get(key))) ||
+      byGroup.getOrInsertComputed(namesOf(key).group, keysOf).has(key);
   }
 
-  /** The members that have been away for too long, or for longest if there are too many. */
-  private dueToBeForgotten(nowMs: number, seenMs: number): string[] {
-    const isFull = this.savedPositions() > MAX_POSITIONS;
-    if (nowMs < this.forgetAtMs && !isFull) return [];
-    const isSubscribed = this.subscriptions();
-    const absent = [...this.table.confirmed].filter(([key]) => !this.connected.has(key) && !isSubscribed(key));
-    const due = isFull
-      ? absent.sort(([, a], [, b]) => a.seenMs - b.seenMs)
-      : absent.filter(([, row]) => seenMs - row.seenMs >= FORGET_MS);
-    this.forgetAtMs = due.length > MAX_CHANGES_AT_ONCE ? 0 : nowMs + MINUTE_MS;
-    return due.slice(0, MAX_CHANGES_AT_ONCE).map(([key]) => key);
+  /** Saves who has come or gone without a pull. Forgets those that are away too long, or longest if there are too many. */
+  private review(nowMs: number, wallMs: number): void {
+    const isHeard = this.heard();
+    const rows = [...this.table.confirmed].filter(([key, row]) => !this.connected.has(key) && this.table.get(key) === row);
+    const moved = rows.filter(([key, { leftMs }]) => isHeard(key) !== (leftMs === undefined));
+    const absent = rows.filter(([key, { leftMs }]) => leftMs !== undefined && !isHeard(key));
+    const leftMsOf = ([, { leftMs = wallMs }]: [string, Row]): number => leftMs;
+    const due =
+      this.savedPositions() > MAX_POSITIONS
+        ? absent.sort((a, b) => leftMsOf(a) - leftMsOf(b))
+        : absent.filter((entry) => wallMs - leftMsOf(entry) >= FORGET_MS);
+    this.reviewAtMs = Math.max(due.length, moved.length) > MAX_CHANGES_AT_ONCE ? 0 : nowMs + MINUTE_MS;
+
+    const forgotten = due.slice(0, MAX_CHANGES_AT_ONCE);
+    const changes = [
+      ...moved
+        .slice(0, MAX_CHANGES_AT_ONCE)
+        .map(([key, row]) => this.table.change(key, { ...row, leftMs: isHeard(key) ? undefined : wallMs })),
+      ...forgotten.map(([key]) => this.table.change(key, undefined)),
+    ];
+    if (this.deps.metadataLog.append(changes)) for (const [key, row] of forgotten) this.markAsRead(key, row);
+  }
+
+  /** What a forgotten member has read must not wait for a first group again. */
+  private markAsRead(key: string, row: Row): void {
+    const { offsets } = this.deps;
+    for (const { topic, group, queueId, offset: end } of givenUpMarks(this.deps, [], [namesOf(key).topic])) {
+      const offset = isGivenUp(row) ? end : Math.min(end, row.queues[queueId]?.[1] ?? 0);
+      if (offset > (offsets.query(topic, group, queueId) ?? 0)) offsets.commit(topic, group, queueId, offset);
+    }
   }
 
   private drop(matches: (names: { topic: string; group: string }) => boolean, logOffset: number): void {

@@ -152,9 +152,13 @@ export class NeedSearch {
     return needsOf({ first, end, readers, waiting, isDiagnostic: isDiagnosticTopic(core, topic) });
   }
 
+  /** @throws NotCached */
   private waitingOf({ queueName, former }: Source, queueId: number): Waiting | undefined {
     const { core } = this;
-    if (queueName === TRANS_CHECK_MAX_TIME_TOPIC) return { kind: 'discarded', group: '', offset: 0 };
+    if (queueName === TRANS_CHECK_MAX_TIME_TOPIC) {
+      // They expire, or one of them would keep all later files for ever.
+      return { kind: 'discarded', group: '', offset: this.queueOffsetAt(queueName, queueId, core.store.unexpiredStart) };
+    }
     if (core.queues.hasSource(queueName, queueId)) return { kind: 'values', group: '', offset: 0 };
     const hasWaiting = isApplicationTopic(core, queueName) && !this.liteParents.has(queueName);
     return hasWaiting ? waitingIn(core, queueName, queueId, former) : undefined;
@@ -175,16 +179,18 @@ export class NeedSearch {
       yield { kind: 'group', group, offset, unfinishedFrom };
     }
     for (const { group, positionIn } of this.members.get(queueName) ?? []) {
-      yield { kind: 'member', group, ...positionIn(queueId) };
+      const position = positionIn(queueId);
+      if (position !== undefined) yield { kind: 'member', group, ...position };
     }
     for (const { group, offset } of this.liteReaders?.(queueName) ?? []) yield { kind: 'lite-group', group, offset };
   }
 
   /** The log cannot tell which archived messages precede an offset, so none of them counts. @throws NotCached */
   private queueOffsetAt(queueName: string, queueId: number, logOffset: number): number {
-    const { store } = this.core;
+    const { store, queues } = this.core;
     if (logOffset === Infinity) return Infinity;
-    return logOffset <= Math.max(0, store.log.minOffset()) ? 0 : store.queueOffsetAt(queueName, queueId, logOffset);
+    const isArchived = queues.hasArchive && !queues.hasSource(queueName, queueId) && logOffset <= store.log.minOffset();
+    return logOffset <= 0 || isArchived ? 0 : store.queueOffsetAt(queueName, queueId, logOffset);
   }
 }
 

@@ -1,3 +1,4 @@
+import { Fullness } from '@batonmq/broker-store/internals';
 import type { Scope } from '@batonmq/host';
 import { Requests, decodeSpaceHolder } from '@batonmq/protocol';
 import { ResponseCode, decodeReply } from '@batonmq/remoting';
@@ -23,13 +24,16 @@ export class SlaveRelease {
    * @throws RemotingError, RequestRejected
    */
   async run(master: string, offsets: { keptFrom?: number; wantedOffset: number }, scope: Scope): Promise<Release> {
-    const { remoting, store } = this.core;
+    const { remoting, store, queues } = this.core;
     const response = await remoting.invoke(master, Requests.ReleaseLog.request(offsets), TIMEOUT_MS);
     if (response.code === ResponseCode.REQUEST_CODE_NOT_SUPPORTED) return this.keepWhatItHas(master);
 
     const { owedFrom, neededFrom = owedFrom, holder } = decodeReply(Requests.ReleaseLog, response).body;
     if (Math.min(owedFrom, offsets.wantedOffset) > store.log.minOffset()) await this.whenOffsetsAreCurrent(scope);
-    return { owedFrom, neededFrom, held: { offset: owedFrom, holder: decodeSpaceHolder(holder) } };
+    // An uploaded file is needed again once it has expired, which the master may notice later than this slave.
+    const followsMaster = queues.hasArchive && offsets.keptFrom !== undefined && store.fullness < Fullness.SHORT;
+    const limit = followsMaster ? (await this.keepWhatItHas(master)).neededFrom : Infinity;
+    return { owedFrom, neededFrom: Math.min(neededFrom, limit), held: { offset: owedFrom, holder: decodeSpaceHolder(holder) } };
   }
 
   /** RocketMQ does not tell what is unread, and deletes by its own rule. */

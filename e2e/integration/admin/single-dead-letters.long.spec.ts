@@ -76,7 +76,6 @@ const EXTENSIONS: number[] = [RequestCode.REQUEUE_DEAD_LETTERS, RequestCode.REDR
 it.each([
   ['BatonMQ', undefined],
   ['RocketMQ', ResponseCode.REQUEST_CODE_NOT_SUPPORTED],
-  ['an older broker with access control', ResponseCode.NO_PERMISSION],
 ])('keeps the letters that it passes over as they are, and in order, with the requests of %s', async (_, refusal) => {
   const at = await withLetters({ brokers: 2 });
   const deadLetters = at.operator(({ code }, invoke) =>

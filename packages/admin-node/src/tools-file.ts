@@ -16,7 +16,7 @@ export async function readToolsFile(
 
   let entries: [string, unknown][];
   try {
-    entries = Object.entries(readYamlMap(readTextFile(files, path)?.text ?? '', path));
+    entries = Object.entries(readYamlMap(readTextFile(files, path) ?? '', path));
   } catch (cause) {
     throw new BatonError('BAD_CONFIG', textOf(cause), { cause, hint: EXPECTED });
   }

@@ -332,8 +332,9 @@ export class GroupAdmin {
     const fields = Object.fromEntries(Object.entries(header).map(([name, value]) => [name, String(value)]));
     const options = { body: { code, header: fields } };
     const answer = await this.rpc.json(address, what, Requests.CheckPermission, {}, options).catch((error: unknown) => {
-      // RocketMQ and earlier releases cannot tell. With access control, they may also deny the question itself.
-      if (responseCodeOf(error) === undefined) throw error;
+      // RocketMQ cannot tell. With access control, it denies the question itself.
+      const refusal = responseCodeOf(error);
+      if (refusal !== ResponseCode.REQUEST_CODE_NOT_SUPPORTED && refusal !== ResponseCode.NO_PERMISSION) throw error;
     });
     if (answer?.isAllowed !== false) return;
     throw new ClientError('REQUEST_FAILED', `this user has no permission for ${what} at ${address}`, {

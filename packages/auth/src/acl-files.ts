@@ -34,7 +34,7 @@ export function hasAclFiles(files: Files, directory: string): boolean {
  */
 export function readAclFiles(files: Files, directory: string): PlainAcl {
   const paths = pathsIn(files, directory);
-  const texts = paths.map((path) => readTextFile(files, path)?.text ?? '');
+  const texts = paths.map((path) => readTextFile(files, path) ?? '');
   return PlainAcl.read(texts, paths);
 }
 

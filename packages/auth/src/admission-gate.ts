@@ -1,12 +1,11 @@
 import type { Host } from '@batonmq/host';
-import { isHostName, type PeerGate } from '@batonmq/host/internals';
+import { isLoopback, withoutIpv4Mapping, isHostName, type PeerGate } from '@batonmq/host/internals';
 import { isInside, readAddress, readNetwork, type AddressRange, type AddressSegments } from './addresses';
 import type { AdmissionScope } from './admission-scope';
 
 const rangesOf = (networks: readonly string[]): AddressRange[] =>
   networks.map((text) => readNetwork(text.replace(/^\[(.*)\]$/, '$1'))).filter((range) => range !== undefined);
 
-const LOOPBACK = rangesOf(['127.0.0.0/8', '::1']);
 /** Private (RFC 1918, RFC 4193), shared (RFC 6598) and link-local networks, which the Internet does not route. */
 const NOT_PUBLIC = rangesOf([
   '10.0.0.0/8',
@@ -58,7 +57,7 @@ export class AdmissionGate implements PeerGate {
     const ip = remote.slice(0, remote.lastIndexOf(':')).replace(/%.*/, '');
     const address: AddressSegments = readAddress(ip) ?? [];
     const isIn = (ranges: readonly AddressRange[]): boolean => ranges.some((range) => isInside(address, range));
-    if (isIn(LOOPBACK)) return undefined;
+    if (isLoopback(ip)) return undefined;
 
     const scope = this.scopeOf();
     if (scope.kind === 'everyone' || isIn(this.ownInterfaces().addresses)) return undefined;
@@ -73,7 +72,7 @@ export class AdmissionGate implements PeerGate {
   }
 
   private refuse(ip: string, kind: keyof typeof ADMITTED): string {
-    const from = ip.replace(/^::ffff:/, '');
+    const from = withoutIpv4Mapping(ip);
     const fields = { from, admitted: ADMITTED[kind], hint: REMEDY[kind] };
     this.host.log.warn(fields, 'refused a connection, because this server has neither access control nor bindAddress');
     return `${from} is not admitted: without access control, this server admits only ${ADMITTED[kind]}. On the server, ${REMEDY[kind]}`;

@@ -1,6 +1,6 @@
 import { parseAddress } from '@batonmq/host';
-import { splitAddresses } from '@batonmq/host/internals';
-import { isLoopback, type NetworkConfig } from '@batonmq/config';
+import { isLoopback, splitAddresses } from '@batonmq/host/internals';
+import type { NetworkConfig } from '@batonmq/config';
 
 /** Who may connect to a server (docs/decisions/0046-admission-without-access-control.md). */
 export type AdmissionScope =

@@ -11,9 +11,6 @@ const WILDCARD = /^(0\.0\.0\.0|\[?::\]?)$/;
 /** Whether a bind address stands for all interfaces. */
 export const isWildcard = (host: string): boolean => WILDCARD.test(host);
 
-/** Whether only this machine can reach `host`. */
-export const isLoopback = (host: string): boolean => /^(127(\.\d+){3}|\[?::1\]?|localhost)$/.test(host);
-
 const isHost = (text: string): boolean =>
   isHostName(text) ? NAME.test(text) : IPV4.test(text) || IPV6.test(text.replace(/^\[(.*)\]$/, '$1'));
 

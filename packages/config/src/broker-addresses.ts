@@ -1,4 +1,5 @@
-import { isLoopback, isWildcard } from './address-keys';
+import { isLoopback } from '@batonmq/host/internals';
+import { isWildcard } from './address-keys';
 import { type BrokerConfig } from './schemas';
 
 /** The ports a broker listens on and the addresses it advertises. */

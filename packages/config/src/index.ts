@@ -48,7 +48,7 @@ export { ROCKETMQ_NOT_CAUGHT_UP_MS, effectiveAcks, hasDefaultAcks, type AckKeys,
 export { brokerAddresses } from './broker-addresses';
 export { storePaths, controllerRaftPath, controllerStorePath, type StorePaths } from './store-paths';
 export { validateBroker, checkNameServers, brokerWarnings } from './validate-broker';
-export { asAddressList, asHost, isLoopback, isWildcard } from './address-keys';
+export { asAddressList, asHost, isWildcard } from './address-keys';
 export { controllerEtcd, type EtcdSettings } from './controller-etcd';
 export { ConfiguredTls } from './host-tls';
 export { LiveConfig, type LiveUpdate } from './live-config';

@@ -1,5 +1,6 @@
 import type { Machine } from '@batonmq/host';
-import { isLoopback, isWildcard } from './address-keys';
+import { canonicalIp, isLoopback } from '@batonmq/host/internals';
+import { isWildcard } from './address-keys';
 import { brokerAddresses } from './broker-addresses';
 import { ConfigError } from './config-error';
 import type { BrokerConfig, MonitoringConfig, RemotingServerConfig } from './schemas';
@@ -58,10 +59,10 @@ export function rejectSharedPorts(listeners: readonly Listener[]): void {
  * @throws ConfigError CONFIG_INVALID if one of them has an IP address that the machine lacks
  */
 export function rejectForeignHosts(listeners: readonly Listener[], machine: Machine | undefined): void {
-  const own = machine?.networks?.().map((network) => ipOf(network.replace(/\/\d+$/, '')));
+  const own = machine?.networks?.().map((network) => canonicalIp(network.replace(/\/\d+$/, '')));
   if (own === undefined) return;
   for (const { hostKey, host } of listeners) {
-    const ip = ipOf(host);
+    const ip = canonicalIp(host);
     if (ip === undefined || isWildcard(host) || isLoopback(host) || own.includes(ip)) continue;
     throw new ConfigError('CONFIG_INVALID', `${hostKey} is ${host}, which is no address of this machine`, {
       key: hostKey,
@@ -69,14 +70,4 @@ export function rejectForeignHosts(listeners: readonly Listener[], machine: Mach
       hint: 'if the machine will have it at the next start, edit the file',
     });
   }
-}
-
-/** The canonical form of an IP address; undefined for a name. */
-function ipOf(host: string): string | undefined {
-  const bare = host
-    .replace(/^\[|\]$/g, '')
-    .replace(/%.*/, '')
-    .replace(/^::ffff:(?=\d+\.)/i, '');
-  if (/^\d+(\.\d+){3}$/.test(bare)) return bare;
-  return URL.canParse(`http://[${bare}]`) ? new URL(`http://[${bare}]`).hostname : undefined;
 }

@@ -219,11 +219,7 @@ export class LiveConfig<T extends object> {
   private startFailure(file: string, bytes: Buffer, update: object): unknown {
     const { schemas, checkStart } = this.options;
     try {
-      const { map } = readConfigText({ bytes, text: decodeText(bytes) }, file, [
-        ...schemas,
-        accessConfig,
-        networkConfig,
-      ]);
+      const { map } = readConfigText(decodeText(bytes), file, [...schemas, accessConfig, networkConfig]);
       checkStart?.({ ...this.options.values, ...this.saved, ...update }, map);
 
       const listeners = this.listenersWith(map, update);

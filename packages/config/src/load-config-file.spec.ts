@@ -13,8 +13,9 @@ describe('loadConfigFile', () => {
 
   const GBK = '\xcf\xfb\xcf\xa2';
   const load = (content: string | Buffer, format?: ConfigFormat) => {
-    writeFileSync(path, content);
-    return loadConfigLines(files, path, [brokerConfig, networkConfig, remotingServerConfig], format);
+    const file = format === undefined ? path : `${path}.json`;
+    writeFileSync(file, content);
+    return loadConfigLines(files, file, [brokerConfig, networkConfig, remotingServerConfig], format);
   };
 
   it.each([
@@ -34,21 +35,23 @@ describe('loadConfigFile', () => {
     expect(load(Buffer.from(`//${GBK}\n; ${GBK}\nbrokerName=a`, 'latin1')).map.get('brokerName')).toBe('a');
   });
 
-  it('refuses a value that is not UTF-8, and prints the line that keeps its earlier reading', () => {
-    const line = 'storePathRootDir=/data/\\u00cf\\u00fb\\u00cf\\u00a2';
+  it('refuses a value that is not UTF-8, and says where RocketMQ has left the data', () => {
     const refused = () => load(Buffer.from(`brokerName=a\nstorePathRootDir=/data/${GBK}`, 'latin1'));
-    expect(refused).toThrow(/x\.conf, line 2: .*save the file as UTF-8/);
-    expect(refused).toThrow(line);
-    expect(load(line).map.get('storePathRootDir')).toBe(`/data/${GBK}`);
+    expect(refused).toThrow(/x\.conf, line 2: .*save the file as UTF-8.*rename its directory/);
   });
 
   it('does not print a secret that is not UTF-8', () => {
     expect(() => load(Buffer.from(`tls.server.keyPassword=hunter${GBK}`, 'latin1'))).toThrow(/^(?!.*hunter).*line 1/);
   });
 
-  it.each(['\u3000', '\u00a0', '\u200b', '\uFEFF', '\u3000 '])('ignores the space %j around a key', (space) => {
-    const { map } = load(`a=1\n${space}aclEnable${space}=${space}true\n${space}# b=2\n${space}\n`);
-    expect(Object.fromEntries(map)).toEqual({ a: '1', aclEnable: 'true' });
+  it.each(['\u3000', '\u00a0', '\u200b', '\uFEFF', '\u3000 '])('refuses the space %j next to a key', (space) => {
+    for (const line of [`${space}aclEnable=true`, `aclEnable${space}=true`, `brokerName ${space}=a`]) {
+      expect(() => load(`a=1\n${line}`)).toThrow(/line 2: the key has a Unicode space/);
+    }
+  });
+
+  it('accepts a Unicode space on an empty line, and before a comment', () => {
+    expect(load('\u3000\n\u3000# aclEnable=true\n\u00a0 # b\nbrokerName=a').map.get('brokerName')).toBe('a');
   });
 
   it.each([
@@ -113,7 +116,6 @@ describe('loadConfigFile', () => {
       ['bindAddress=127.0.0.1\nbindAddress=0.0.0.0', /lines 1 and 2/],
       ['brokerName=abindAddress=0.0.0.0', /line 1: bindAddress/],
       ['brokerName=aflushDiskType:SYNC_FLUSH', /line 1: flushDiskType/],
-      ['#刷盘方式flushDiskType=ASYNC_FLUSH', /line 1: flushDiskType is at the end of a comment/],
       ['tls.server.keyPassword=first\ntls.server.keyPassword=second', /^(?!.*(first|second)).*lines 1 and 2/],
     ])('warns of %j', (text, message) => {
       expect(load(text).lost.map((one) => one.message)).toEqual([expect.stringMatching(message)]);
@@ -124,21 +126,16 @@ describe('loadConfigFile', () => {
     });
 
     it.each([
-      '#开启权限控制',
-      '# End of the settings.',
-      '#########',
-      '# (see wiki)',
-      '# the end ',
-      '// set ',
-      'brokerName=a # or ',
-      '#authorizationEnabled=true需要',
-      '#rocketmq.',
-      '#BROKER_',
-      '# default=',
-    ])('warns of a switch after %j, which may be a comment on purpose', (comment) => {
-      expect(load(comment + ON).lost.map((one) => one.message)).toEqual([
-        expect.stringMatching(/line 1: authenticationEnabled is at the end of a comment/),
-      ]);
+      `#开启权限控制${ON}`,
+      `# End of the settings.${ON}`,
+      `# (see wiki)${ON}`,
+      `//开启${ON}`,
+      `brokerName=a # 开启${ON}`,
+      `#authorizationEnabled=true需要${ON}`,
+      '#存储路径storePathRootDir=/data/real',
+      '#保留时间fileReservedTime=168',
+    ])('refuses the setting that is glued to the end of %j', (text) => {
+      expect(() => load(text)).toThrow(/line 1: \w+ has no effect after the text before it.*put a space/);
     });
 
     it.each([
@@ -154,6 +151,13 @@ describe('loadConfigFile', () => {
       '# or use flushDiskType=ASYNC_FLUSH',
       'metricsLabel=brokerName:a,zoneName:b',
       '# -Dtls.enable=true',
+      `#########${ON}`,
+      `# see wiki ${ON}`,
+      `brokerName=a # or ${ON}`,
+      `#开启${ON}\nauthenticationEnabled=false`,
+      '#默认authenticationEnabled=false',
+      '# see wikibrokerId=1',
+      '#storePathRootDir=/data/store',
     ])('finds nothing in %j', (text) => expect(load(text).lost).toEqual([]));
   });
 

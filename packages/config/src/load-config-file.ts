@@ -3,15 +3,19 @@ import { ConfigError } from './config-error';
 import { FULL_WIDTH_SEPARATOR, fullWidthHint } from './full-width';
 import { parseJsonLines } from './json-lines';
 import type { KeySpec } from './key-spec';
-import { findLostKeys, rejectLostSecurity, type LostKey } from './lost-keys';
-import { entriesForJava, formatProperties, isMeantAsComment, parseLines, type ConfigEntry } from './properties';
+import { findLostKeys, rejectGluedSettings, rejectLostSecurity, type LostKey } from './lost-keys';
+import { isMeantAsComment, parseLines, type ConfigEntry } from './properties';
 import { mergedKeys } from './read-config';
-import { invalidTextError, isValidText, readTextFile, type TextFile } from './read-text';
+import { invalidTextError, isValidText, readTextFile } from './read-text';
 import type { AnySchema } from './schema';
 
-const JSON_START = /^(?:\s|\/\/[^\n]*\n|\/\*(?:[^*]|\*(?!\/))*\*\/)*\{/;
+/** Spaces that Java does not know, including those without a width. Text from web pages and input methods has them. */
+const UNICODE_SPACE = /[\u00a0\u1680\u2000-\u200d\u202f\u205f\u2060\u3000\ufeff]/;
 
-/** RocketMQ's proxy reads JSON, so ours takes both: JSON if the name ends in `.json` or the content starts with `{`. */
+/** RocketMQ makes a directory of such bytes, which the converted file no longer names. */
+const GARBLED_PATH_HINT = 'if RocketMQ has used this path, also rename its directory, whose name is garbled';
+
+/** RocketMQ's proxy reads JSON, so ours takes both: JSON if the name ends in `.json`. */
 export type ConfigFormat = 'properties' | 'properties or JSON';
 
 /** The content of a configuration file. */
@@ -22,8 +26,6 @@ export interface LoadedConfig {
   readonly lines: ReadonlyMap<string, number>;
   /** The settings that do not take effect. The caller must report them. */
   readonly lost: readonly LostKey[];
-  /** The values that RocketMQ reads from the same bytes. */
-  readonly forJava: ReadonlyMap<string, string>;
 }
 
 /**
@@ -47,55 +49,52 @@ export function loadConfigLines(
   schemas: readonly AnySchema[],
   format: ConfigFormat = 'properties',
 ): LoadedConfig {
-  const file = readTextFile(files, path, `configuration file ${path}`);
-  if (file === undefined) {
+  const text = readTextFile(files, path, `configuration file ${path}`);
+  if (text === undefined) {
     throw new ConfigError('CONFIG_NOT_FOUND', `configuration file ${path} does not exist`, {
       hint: 'check the path given with -c',
     });
   }
-  return readConfigText(file, path, schemas, format);
+  return readConfigText(text, path, schemas, format);
 }
 
 /** Like {@link loadConfigLines}, for a file that is not written yet. */
 export function readConfigText(
-  file: TextFile,
+  text: string,
   path: string,
   schemas: readonly AnySchema[],
   format: ConfigFormat = 'properties',
 ): LoadedConfig {
   const known = mergedKeys(schemas);
-  const isJson = format === 'properties or JSON' && (path.endsWith('.json') || JSON_START.test(file.text));
-  const content = isJson ? parseJsonLines(file.text, path, known.keys()) : parseLines(file.text, path);
-  const forJava = isJson ? content.entries : entriesForJava(file.bytes);
+  const isJson = format === 'properties or JSON' && path.toLowerCase().endsWith('.json');
+  const content = isJson ? parseJsonLines(text, path, known.keys()) : parseLines(text, path);
   for (const entry of content.entries) {
-    if (!isMeantAsComment(entry.key)) checkEntry(entry, known.get(entry.key), forJava, path);
+    if (!isMeantAsComment(entry.key)) checkEntry(entry, known.get(entry.key), path);
   }
 
+  rejectGluedSettings(content, known, path);
   const lost = findLostKeys(content, known, path);
   rejectLostSecurity(lost);
   const lines = new Map(content.entries.map(({ key, line }) => [key, line]));
-  return { map: valuesOf(content.entries), lines, lost, forJava: valuesOf(forJava) };
+  return { map: new Map(content.entries.map(({ key, value }) => [key, value])), lines, lost };
 }
 
-const valuesOf = (entries: readonly ConfigEntry[]): Map<string, string> =>
-  new Map(entries.map(({ key, value }) => [key, value]));
+function checkEntry(entry: ConfigEntry, spec: KeySpec<unknown> | undefined, path: string): void {
+  const { key, value, written, line } = entry;
+  if (!isValidText(key + written)) throw invalidTextError(path, line, /Path/.test(key) ? GARBLED_PATH_HINT : undefined);
 
-function checkEntry(
-  entry: ConfigEntry,
-  spec: KeySpec<unknown> | undefined,
-  forJava: readonly ConfigEntry[],
-  path: string,
-): void {
-  const { key, written, line } = entry;
-  if (!isValidText(key + written)) {
-    const earlier = spec?.secret ? undefined : forJava.find((one) => one.line === line && one.key === key);
-    throw invalidTextError(path, line, spec && earlier && earlier !== entry ? keepValueHint(earlier) : undefined);
+  const afterKey = spec === undefined ? '' : (/^[^ -~]+(?= *[=:])/.exec(written)?.[0] ?? '');
+  const isBlankOrComment = /^(#|$)/.test(key.trim() + value);
+  if (UNICODE_SPACE.test(key + afterKey) && !isBlankOrComment) {
+    throw new ConfigError('CONFIG_UNREADABLE', `${path}, line ${line}: the key has a Unicode space next to it`, {
+      hint: 'it may be invisible; type the line again with ordinary spaces',
+    });
   }
 
   // Otherwise every member would be an unknown key, and the server would start on its defaults.
   if (key.startsWith('{')) {
     throw new ConfigError('CONFIG_UNREADABLE', `${path}, line ${line}: expected key=value, found JSON`, {
-      hint: 'only the proxy reads JSON; write each key as a line such as listenPort=10911',
+      hint: 'only the proxy reads JSON, from a file whose name ends in .json; otherwise write each key as a line such as listenPort=10911',
     });
   }
 
@@ -105,9 +104,6 @@ function checkEntry(
     throw new ConfigError('CONFIG_UNREADABLE', `${path}, line ${line}: ${name} has a full-width separator`, { hint });
   }
 }
-
-const keepValueHint = ({ key, value }: ConfigEntry): string =>
-  `to keep the value that RocketMQ and earlier builds have read, write: ${formatProperties([[key, value]]).trim()}`;
 
 const AFTER_KEY = new RegExp(`^[\\w.-]+${FULL_WIDTH_SEPARATOR.source}`);
 const ONLY_ASCII_BETWEEN = new RegExp(`^(?:[\\s -~]|${FULL_WIDTH_SEPARATOR.source})*$`);

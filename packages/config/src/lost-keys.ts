@@ -1,9 +1,10 @@
 import type { ConfigWarning } from '@batonmq/host';
 import { isWildcard } from './address-keys';
 import { ConfigError } from './config-error';
-import { UNKNOWN_KEY, embeddedSettings, type KnownKeys } from './embedded-settings';
+import { gluedSetting, settingsInValue, type KnownKeys } from './embedded-settings';
 import type { KeySpec } from './key-spec';
 import { isMeantAsComment, type ConfigEntry, type ConfigLines } from './properties';
+import { storeConfig } from './schemas';
 import { turnsOnSecurity } from './security-switches';
 
 /** A setting that stands in a file, but does not take effect. */
@@ -14,8 +15,6 @@ export interface LostKey {
   readonly swallowedBy?: string | undefined;
   /** Its own value, if it is inside another line. It may be a secret. */
   readonly swallowedValue?: string;
-  /** The line may be a comment on purpose. */
-  readonly mayBeComment?: boolean;
   /** Names the lines, but no value, which may be a secret. */
   readonly message: string;
   readonly hint: string;
@@ -31,6 +30,36 @@ export interface LostKey {
 export function findLostKeys(lines: ConfigLines, known: KnownKeys, source: string): LostKey[] {
   const effective = new Map(lines.entries.map((entry) => [entry.key, entry]));
   return [...overridden(lines, effective, known, source), ...swallowed(lines, effective, known, source)];
+}
+
+/**
+ * A comment is a comment, unless it ends in a security or store setting with words glued to its front, which is what a
+ * lost line break leaves. A key that another line sets, or that has its default value, loses nothing.
+ * @throws ConfigError CONFIG_INVALID
+ */
+export function rejectGluedSettings({ entries, comments }: ConfigLines, known: KnownKeys, source: string): void {
+  const keys = new Set(entries.map(({ key }) => key));
+  const inValues = entries
+    .filter(({ key }) => !isMeantAsComment(key))
+    // The value of an unknown key may be prose too.
+    .map(({ key, written, line }) => ({ line, text: known.has(key) ? splitValue(written).comment : `key=${written}` }));
+  for (const { text, line } of [...comments, ...inValues]) {
+    const { key = '', value = '', isProtecting } = gluedSetting(text, known) ?? {};
+    const spec = known.get(key);
+    if (spec === undefined || keys.has(key) || meaningOf(spec, value) === spec.fallback) continue;
+    if (!isProtecting && !spec.securitySensitive && !isStoreKey(key)) continue;
+    throw new ConfigError('CONFIG_INVALID', `${source}, line ${line}: ${key} has no effect after the text before it`, {
+      key,
+      hint: `start a new line with ${key}, or put a space before it if it is meant as a comment`,
+    });
+  }
+}
+
+const isStoreKey = (key: string): boolean => Object.hasOwn(storeConfig.keys, key) || /storePath|ConfigPath/i.test(key);
+
+function splitValue(written: string): { value: string; comment: string } {
+  const at = written.search(/\s#|$/);
+  return { value: written.slice(0, at), comment: written.slice(at) };
 }
 
 /** @throws ConfigError CONFIG_INVALID if one of the keys weakens security */
@@ -64,46 +93,27 @@ function* overridden(
 }
 
 function* swallowed(
-  { entries, comments }: ConfigLines,
+  { entries }: ConfigLines,
   effective: ReadonlyMap<string, ConfigEntry>,
   known: KnownKeys,
   source: string,
 ): Generator<LostKey> {
-  const texts = [
-    ...entries.map(({ key, written, line }) => ({
-      owner: known.has(key) ? key : undefined,
-      // The value of an unknown key is read like that of a disabled one, because the line may be prose.
-      text: known.has(key) ? written : `${isMeantAsComment(key) ? '' : `${UNKNOWN_KEY}=`}${written}`,
-      line,
-    })),
-    ...comments.map(({ text, line }) => ({ owner: undefined, text, line })),
-  ];
-  for (const { owner, text, line } of texts) {
-    const commentStart = owner === undefined ? 0 : text.search(/\s#|$/);
-    for (const { key, value, rest, isProtecting, mayBeComment } of embeddedSettings(text, commentStart, known)) {
+  for (const { key: owner, written, line } of entries.filter(({ key }) => known.has(key))) {
+    for (const { key, value, rest, isProtecting } of settingsInValue(splitValue(written).value, known)) {
       const spec = known.get(key);
       const inEffect = effective.get(key)?.value;
-      const isSame =
-        spec !== undefined &&
-        meaningOf(spec, value) === (inEffect === undefined ? spec.fallback : meaningOf(spec, inEffect));
-      if (mayBeComment && isSame) continue;
-
-      const weakens = isProtecting
+      const weakensSecurity = isProtecting
         ? !turnsOnSecurity(key, inEffect)
-        : spec?.securitySensitive === true && inEffect === undefined && !isSame;
-      const place = owner ? `the value of ${owner}` : 'the text before it';
+        : spec?.securitySensitive === true && inEffect === undefined && meaningOf(spec, value) !== spec.fallback;
       yield {
         key,
         line,
         swallowedBy: owner,
         swallowedValue: rest,
-        mayBeComment,
-        message: `${source}, line ${line}: ${key} ${mayBeComment ? 'is at the end of a comment, and has no effect' : `has become part of ${place}`}`,
-        hint: mayBeComment
-          ? `start a new line with ${key}, or with #${key} if it is meant as a comment`
-          : `start a new line with ${key}; a backslash at the end of a line joins it with the next`,
+        message: `${source}, line ${line}: ${key} has become part of the value of ${owner}`,
+        hint: `start a new line with ${key}; a backslash at the end of a line joins it with the next`,
         reportable: { kind: 'doubtful', text: 'a key has become part of the line before it', key, line },
-        weakensSecurity: weakens && !mayBeComment,
+        weakensSecurity,
       };
     }
   }

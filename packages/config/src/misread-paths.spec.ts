@@ -34,7 +34,6 @@ function start(text: string): void {
 
 describe.each([
   ['UTF-8', Buffer.from('消息').toString('latin1')],
-  ['GBK', '\xcf\xfb\xcf\xa2'],
   ['UTF-8, in a JVM without a locale', '??????'],
 ])('a store that was created while the file was %s', (_encoding, garbled) => {
   beforeEach(() => makeStore(`${garbled}/store`));
@@ -68,15 +67,6 @@ describe.each([
   });
 });
 
-it.each(['\uFEFF', '\u3000'])('finds the default store that was used while %j hid the key', (space) => {
-  const text = `${space}storePathRootDir=${home}/data`;
-  expect(() => start(text)).not.toThrow();
-  makeStore('store');
-  expect(() => start(text)).toThrow(`"${home}/store" exists`);
-  expect(() => start(text)).toThrow('remove the byte order mark');
-  expect(() => start(text.slice(1))).not.toThrow();
-});
-
 it('checks each directory of the commit log', () => {
   makeStore('caf\xc3\xa9');
   expect(() => start(`storePathCommitLog=${home}/a,${home}/café`)).toThrow(
@@ -107,9 +97,9 @@ it('starts a store that exists at such a path, and creates one at an unusual but
 });
 
 it('finds the store whose name ends in a no-break space for RocketMQ', () => {
-  makeStore('n\xc2\xa0');
-  expect(() => start(`storePathRootDir=${home}/n\u00a0`)).toThrow('/n\\u00c2\\u00a0/');
-  expect(() => start(`storePathRootDir=${home}/n\\u00c2\\u00a0/`)).not.toThrow();
+  makeStore('\xe4\xbd\xa0');
+  expect(() => start(`storePathRootDir=${home}/你`)).toThrow('/\\u00e4\\u00bd\\u00a0/');
+  expect(() => start(`storePathRootDir=${home}/\\u00e4\\u00bd\\u00a0/`)).not.toThrow();
 });
 
 it('creates no default store for a path that another value has swallowed, but starts one that exists', () => {
@@ -117,12 +107,4 @@ it('creates no default store for a path that another value has swallowed, but st
   expect(() => start(text)).toThrow(`"${home}/store", which has no data, would be used instead of "${home}/real"`);
   makeStore('store');
   expect(() => start(text)).not.toThrow();
-});
-
-it('refuses a path at the end of a comment only if the data is there', () => {
-  const text = `#存储路径storePathRootDir=${home}/real`;
-  expect(() => start(text)).not.toThrow();
-  makeStore('real');
-  expect(() => start(text)).toThrow(`instead of "${home}/real"`);
-  expect(() => start(`#storePathRootDir=${home}/real`)).not.toThrow();
 });

@@ -20,9 +20,6 @@ const UNINTENDED: readonly (readonly [RegExp, what: string, hint: string])[] = [
   [/^[a-z]:[^\\/]/i, 'no separator after its drive', 'a backslash starts an escape; write / or \\\\'],
 ];
 
-/** The encodings in which a file may have been saved while it was read as ISO 8859-1. */
-const EARLIER_ENCODINGS = ['utf-8', 'gb18030', 'big5', 'shift_jis', 'euc-kr'];
-
 /**
  * Keeps a server from starting with empty state because its path was misread, now or earlier.
  * @param map the values in effect, which flags may have changed
@@ -35,10 +32,6 @@ export function rejectMisreadPaths(
   map: ReadonlyMap<string, string>,
   file?: LoadedConfig,
 ): void {
-  const overrides = [...map].filter(([key, value]) => file?.map.get(key) !== value);
-  const javaValues = [...(file?.forJava ?? [])].map(([key, value]) => [key, untrimmable(value)] as const);
-  const forJava = pathsOf(new Map([...javaValues, ...overrides]));
-
   for (const [key, paths] of Object.entries(pathsOf(map))) {
     const isFromFile = file?.map.get(key) === map.get(key);
     for (const lost of isFromFile ? (file?.lost ?? []) : []) {
@@ -49,12 +42,8 @@ export function rejectMisreadPaths(
     for (const [index, path] of paths.entries()) {
       const own = contentOf(files, path);
       if (own === Content.Data) continue;
-      const others = [forJava[key]?.[index] ?? path, ...garbledForms(files, path)];
-      const earlier = others.find((other) => contentOf(files, other) > own);
-      if (earlier !== undefined) {
-        const isKeyHidden = file?.map.has(key) === true && !file.forJava.has(key);
-        throw otherReadingError(key, path, earlier, paths.with(index, earlier).join(','), isKeyHidden);
-      }
+      const earlier = javaForms(path).find((other) => contentOf(files, other) > own);
+      if (earlier !== undefined) throw otherReadingError(key, path, earlier, paths.with(index, earlier).join(','));
       rejectUnintended(key, path, file?.lost.find(({ swallowedBy }) => swallowedBy === key)?.key);
     }
   }
@@ -63,7 +52,7 @@ export function rejectMisreadPaths(
 /** Values are trimmed of Unicode spaces, but the name of a directory may end in one. */
 const untrimmable = (path: string): string => path.replace(/\s$/, '$&/');
 
-/** A line that may be a comment on purpose stops the start only if the data is where it says. */
+/** A path inside another value stops the start, unless the path in effect has data or is set on purpose. */
 function rejectSwallowed(files: Disk, pathsOf: DataPaths, map: ReadonlyMap<string, string>, lost: LostKey): void {
   const { key, swallowedValue, message, hint } = lost;
   if (!swallowedValue) return;
@@ -72,8 +61,7 @@ function rejectSwallowed(files: Disk, pathsOf: DataPaths, map: ReadonlyMap<strin
   if (used.some(hasData)) return;
 
   const meant = pathsOf(new Map([...map, [key, swallowedValue]]))[key] ?? [];
-  const isOnlyLine = !lost.mayBeComment && !map.has(key);
-  if (!isOnlyLine && !meant.some(hasData)) return;
+  if (map.has(key) && !meant.some(hasData)) return;
   const found = used.join(',');
   const expected = meant.join(',');
   throw new ConfigError(
@@ -98,55 +86,21 @@ function contentOf(files: Disk, path: string): number {
   }
 }
 
-/**
- * The paths that RocketMQ or an earlier build made of the same text. The file may have been converted since, so its
- * present bytes do not tell. A JVM without a UTF-8 locale writes `?` for each byte.
- */
-function garbledForms(files: Disk, path: string): string[] {
-  if (!/\P{ASCII}/u.test(path)) return [];
-  let parents = [''];
-  for (const name of path.split('/')) {
-    const marks = Buffer.from(name)
-      .toString('latin1')
-      .replace(/\P{ASCII}/gu, '?');
-    const formsIn = (parent: string): string[] =>
-      marks === name
-        ? [name]
-        : [name, ...namesIn(files, parent).filter((one) => one === marks || isGarbled(one, name))];
-    parents = parents.flatMap((parent) => formsIn(parent).map((one) => `${parent}${one}/`));
-  }
-  return parents.map((one) => one.slice(0, -1));
+/** RocketMQ reads its file as ISO 8859-1, and a JVM without a UTF-8 locale then writes `?` for each such character. */
+function javaForms(path: string): string[] {
+  const read = Buffer.from(path).toString('latin1');
+  return [read, read.replace(/\P{ASCII}/gu, '?')];
 }
 
-function namesIn(files: Disk, directory: string): string[] {
-  try {
-    return files.list(directory || '.');
-  } catch {
-    return [];
-  }
-}
-
-function isGarbled(found: string, name: string): boolean {
-  if (!/[\x80-\xff]/.test(found) || /[\u0100-\uffff]/.test(found)) return false;
-  const bytes = Buffer.from(found, 'latin1');
-  return EARLIER_ENCODINGS.some((encoding) => new TextDecoder(encoding).decode(bytes) === name);
-}
-
-const otherReadingError = (
-  key: string,
-  path: string,
-  earlier: string,
-  value: string,
-  isKeyHidden: boolean,
-): ConfigError =>
+const otherReadingError = (key: string, path: string, earlier: string, value: string): ConfigError =>
   new ConfigError(
     'CONFIG_INVALID',
-    `${key} is ${JSON.stringify(path)}, which has no data, but ${JSON.stringify(earlier)} exists. RocketMQ or an ` +
-      'earlier build has read the same line as that path, because of the encoding of the file or an invisible character',
+    `${key} is ${JSON.stringify(path)}, which has no data, but ${JSON.stringify(earlier)} exists. RocketMQ reads ` +
+      'the same line as that path, because it does not read UTF-8',
     {
       key,
       found: path,
-      hint: `${isKeyHidden ? 'if that data belongs to another server, remove the byte order mark or the invisible character next to the key; otherwise ' : ''}move the data to the first path, or save the file as UTF-8 without a byte order mark, with this line: ${formatProperties([[key, untrimmable(value)]]).trim()}`,
+      hint: `move the data to the first path, or write this line: ${formatProperties([[key, untrimmable(value)]]).trim()}`,
     },
   );
 

@@ -10,7 +10,6 @@ describe('parseProperties', () => {
     ['keys without a value', 'a\nb=\nc:', { a: '', b: '', c: '' }],
     ['the last entry of a key', 'a=1\na=2', { a: '2' }],
     ['CRLF and CR', 'a=1\r\nb=2\rc=3\r\n', { a: '1', b: '2', c: '3' }],
-    ['a byte order mark', '\uFEFFa=1', { a: '1' }],
     ['continuation', 'a=1;\\\n    2;\\\r\n3\nb=x', { a: '1;2;3', b: 'x' }],
     ['continuation into what looks like a comment', 'a=1\\\n#2', { a: '1#2' }],
     ['a comment that ends with a backslash', '# x\\\na=1', { a: '1' }],

@@ -4,15 +4,10 @@ import { LINE_END } from './read-text';
 
 const CONTROLS: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '\f': '\\f' };
 
-/** Spaces that Java does not know, including those without a width. Text from web pages and input methods has them. */
-const UNICODE_SPACE = /[\u00a0\u1680\u2000-\u200d\u202f\u205f\u2060\u3000\ufeff]/g;
-const SPACES = `(?:[ \\t]|${UNICODE_SPACE.source})*`;
-const KEY_WITH_SPACES = new RegExp(`^${SPACES}[\\w.-]*${SPACES}[=:]?${SPACES}`, 'gm');
-
 /**
  * Parses Java properties text: `#` and `!` comments, escapes, continuation lines, and `=`, `:` or whitespace as
- * separator. The last entry of a key wins. Unlike in Java, Unicode spaces around a key are not part of it, and values
- * are trimmed: RocketMQ silently misreads a number or `true` followed by a space.
+ * separator. The last entry of a key wins. Unlike in Java, values are trimmed:
+ * RocketMQ silently misreads a number or `true` followed by a space.
  *
  * @param source name of the input in error messages
  * @throws ConfigError CONFIG_UNREADABLE for a malformed `\uXXXX` escape, which Java also rejects
@@ -40,24 +35,14 @@ export interface ConfigLines {
 
 /** Like {@link parseProperties}, but keeps the lines, repeated keys and comments. */
 export function parseLines(text: string, source: string): ConfigLines {
-  const spaced = text.replace(KEY_WITH_SPACES, (start) => start.replace(UNICODE_SPACE, ' '));
-  const nodes = nodesOf(spaced);
-  if (nodes !== undefined) return linesOf(nodes, (value) => value.trim());
+  const nodes = nodesOf(text);
+  const lines = text.split(LINE_END);
+  if (nodes !== undefined) return linesOf(nodes, lines);
 
-  const line = spaced.split(LINE_END).findIndex((one) => nodesOf(one) === undefined) + 1;
+  const line = lines.findIndex((one) => nodesOf(one) === undefined) + 1;
   throw new ConfigError('CONFIG_UNREADABLE', `${source}, line ${line}: \\u is not followed by four hex digits`, {
     hint: 'write a literal backslash as \\\\',
   });
-}
-
-/** The entries that RocketMQ reads from a file: as ISO 8859-1, in which a byte order mark is part of the first key. */
-export const entriesForJava = (bytes: Buffer): readonly ConfigEntry[] =>
-  linesOf(nodesOf(bytes.toString('latin1')) ?? [], trimAsJava).entries;
-
-/** Removes only ASCII spaces and controls. In ISO 8859-1, the last byte of a character may be a no-break space. */
-function trimAsJava(value: string): string {
-  const isKept = value.split('').map((char) => char > ' ');
-  return value.slice(isKept.indexOf(true), isKept.lastIndexOf(true) + 1);
 }
 
 /** @returns undefined for a malformed escape, of which the parser gives no position */
@@ -69,25 +54,26 @@ function nodesOf(text: string): readonly PropertiesNode[] | undefined {
   }
 }
 
-function linesOf(nodes: readonly PropertiesNode[], trim: (value: string) => string): ConfigLines {
+function linesOf(nodes: readonly PropertiesNode[], lines: readonly string[]): ConfigLines {
   const entries = nodes
     .filter((node) => node.type === 'property')
     .map(({ key, value, escapedValue, startingLineNumber, endingLineNumber }) => ({
       key,
-      value: trim(value),
+      value: value.trim(),
       written: escapedValue,
       line: startingLineNumber,
       lastLine: endingLineNumber,
     }))
     .filter(({ key, written }) => key !== '' || written !== '');
-  const comments = nodes
-    .filter((node) => node.type === 'comment')
-    .map(({ body, lineNumber }) => ({ text: body, line: lineNumber }));
-  return { entries, comments };
+  const comments = [
+    ...nodes.filter((node) => node.type === 'comment').map(({ lineNumber }) => lineNumber),
+    ...entries.filter(({ key }) => isMeantAsComment(key)).map(({ lastLine }) => lastLine),
+  ];
+  return { entries, comments: comments.map((line) => ({ text: lines[line - 1] ?? '', line })) };
 }
 
-/** Whether an entry is a comment of another language, which Java reads as an unknown key. */
-export const isMeantAsComment = (key: string): boolean => /^(\/\/|;)/.test(key);
+/** Whether an entry is a comment that Java reads as an unknown key: of another language, or after a Unicode space. */
+export const isMeantAsComment = (key: string): boolean => /^\s*(\/\/|;|#)/.test(key);
 
 /**
  * Formats entries as `key=value` lines sorted by key, readable by {@link parseProperties} and by Java. Non-ASCII

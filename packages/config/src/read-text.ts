@@ -1,5 +1,5 @@
 import { codeOf, textOf, type Files } from '@batonmq/host';
-import { encodingOf } from '@batonmq/host/internals';
+import { decode } from 'whatwg-encoding';
 import { ConfigError } from './config-error';
 
 /** Stands in decoded text for bytes that were not valid. */
@@ -7,15 +7,8 @@ const REPLACEMENT = '\uFFFD';
 
 export const LINE_END = /\r\n|\n|\r/;
 
-/** A file that a user has written. */
-export interface TextFile {
-  readonly bytes: Buffer;
-  /** Without its byte order mark. Invalid bytes are replaced, because they are harmless in a comment. */
-  readonly text: string;
-}
-
-/** Decodes UTF-8, or UTF-16 with a byte order mark. Never guesses another encoding. */
-export const decodeText = (bytes: Buffer): string => new TextDecoder(encodingOf(bytes)).decode(bytes);
+/** Decodes UTF-8, or what a byte order mark names. Invalid bytes are replaced, because they are harmless in a comment. */
+export const decodeText = (bytes: Buffer): string => decode(bytes, 'UTF-8');
 
 /**
  * Reads a text file that a user has written. The caller must reject what it uses of the text if that is not
@@ -24,7 +17,7 @@ export const decodeText = (bytes: Buffer): string => new TextDecoder(encodingOf(
  * @returns undefined if there is no such file
  * @throws ConfigError CONFIG_UNREADABLE
  */
-export function readTextFile(files: Pick<Files, 'readAll'>, path: string, name = path): TextFile | undefined {
+export function readTextFile(files: Pick<Files, 'readAll'>, path: string, name = path): string | undefined {
   let bytes: Buffer | undefined;
   try {
     bytes = files.readAll(path);
@@ -36,13 +29,13 @@ export function readTextFile(files: Pick<Files, 'readAll'>, path: string, name =
   if (bytes === undefined) return undefined;
 
   const text = decodeText(bytes);
-  if (!text.includes('\0')) return { bytes, text };
+  if (!text.includes('\0')) return text;
   throw new ConfigError('CONFIG_UNREADABLE', `${path} is not text: it contains a zero byte`, {
     hint: 'save it as UTF-8; UTF-16 needs a byte order mark',
   });
 }
 
-/** Whether a part of a {@link TextFile} was decoded without a loss. */
+/** Whether a part of a file was decoded without a loss. */
 export const isValidText = (text: string): boolean => !text.includes(REPLACEMENT);
 
 /** @param hint what to do besides saving the file as UTF-8 */
@@ -56,7 +49,7 @@ export const invalidTextError = (path: string, line: number, hint?: string): Con
  * @throws ConfigError CONFIG_NOT_FOUND; CONFIG_UNREADABLE, also if any of it is not valid text
  */
 export function readValidText(files: Pick<Files, 'readAll'>, path: string): string {
-  const text = readTextFile(files, path)?.text;
+  const text = readTextFile(files, path);
   if (text === undefined) throw new ConfigError('CONFIG_NOT_FOUND', `${path} does not exist`);
   if (isValidText(text)) return text;
   throw invalidTextError(path, text.split(LINE_END).findIndex((line) => !isValidText(line)) + 1);
@@ -69,4 +62,4 @@ export function readValidText(files: Pick<Files, 'readAll'>, path: string): stri
  * @throws ConfigError CONFIG_UNREADABLE, also for a binary file such as DER
  */
 export const readPem = (files: Pick<Files, 'readAll'>, path: string): string | undefined =>
-  readTextFile(files, path)?.text.replaceAll('\uFEFF', '').split(LINE_END).join('\n');
+  readTextFile(files, path)?.replaceAll('\uFEFF', '').split(LINE_END).join('\n');

@@ -20,7 +20,6 @@ describe('replaceProperties', () => {
     ['adds after a final backslash', 'a=1\\', { b: '3' }, 'a=1\\\n\nb=3\n'],
     ['keeps a comment in GBK', '#\xcf\xfb\nb=2', { b: '3' }, '#\xcf\xfb\nb=3'],
     ['keeps a byte order mark', '\xef\xbb\xbfb=2\n', { b: '3' }, '\xef\xbb\xbfb=3\n'],
-    ['a key after a full-width space', 'a=1\n\xe3\x80\x80b=2\n', { b: '3' }, 'a=1\nb=3\n'],
   ])('%s', (_name, text, changes, expected) => {
     const edited = replaceProperties(Buffer.from(text, 'latin1'), new Map(Object.entries(changes)));
     expect(edited?.toString('latin1')).toBe(expected);

@@ -17,7 +17,7 @@ export function updatedNameServers(
   if (file === undefined) return () => namesrvAddr;
   const read = (): string | undefined => {
     try {
-      return parseProperties(readTextFile(files, file)?.text ?? '', file).get('namesrvAddr');
+      return parseProperties(readTextFile(files, file) ?? '', file).get('namesrvAddr');
     } catch (error) {
       log.warn({ file, ...errorFields(error) }, 'failed to read namesrvAddr; keeping the last value');
       return undefined;

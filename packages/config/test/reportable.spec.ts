@@ -3,7 +3,12 @@ import { loadConfigLines } from '../src/load-config-file';
 
 function reportable(...text: string[]) {
   const files = { stat: () => undefined, readAll: () => Buffer.from(text.join('\n')) };
-  const { map, lines } = loadConfigLines(files, 'conf', [brokerConfig], 'properties or JSON');
+  const { map, lines } = loadConfigLines(
+    files,
+    text[0] === '{' ? 'conf.json' : 'conf',
+    [brokerConfig],
+    'properties or JSON',
+  );
   return readConfig(brokerConfig, map, 'conf', undefined, lines).reportable;
 }
 

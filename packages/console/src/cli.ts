@@ -2,13 +2,12 @@
 import '@batonmq/host/require-node';
 import { readPem } from '@batonmq/config';
 import { nodeHost, silentLog, textOf } from '@batonmq/host';
-import { ignoreClosedPipes } from '@batonmq/host/internals';
+import { isLoopback, ignoreClosedPipes } from '@batonmq/host/internals';
 import { onNpxExit, pinoLog, reportOnQuit, version } from '@batonmq/launcher';
 import { accessOf, environmentOf, type AccessFlags } from '@batonmq/admin-node';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { ConsoleError } from './errors';
 import { CONSOLE_PORT } from './options';
-import { isLoopback } from './security/exposure';
 import { startConsole } from './start-console';
 
 interface Flags extends AccessFlags {

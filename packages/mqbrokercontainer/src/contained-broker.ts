@@ -18,6 +18,7 @@ import { codeOf, startAll, textOf, type Host } from '@batonmq/host';
 import { isSafeToStop } from '@batonmq/admin-node';
 import { loadProperties, supervise, type HealthCheck } from '@batonmq/launcher';
 import { program as mqbroker } from '@batonmq/mqbroker';
+import { isLoopback } from '@batonmq/host/internals';
 import type { Claims } from './conflicts';
 import { ContainerError } from './errors';
 import type { ContainerConfig } from './keys';
@@ -27,7 +28,6 @@ type BrokerKeys = BrokerConfig & RemotingServerConfig & MonitoringConfig;
 
 /** A broker exits by itself when its graceful stop times out, unless its event loop is blocked. */
 export const KILL_AFTER_MS = (mqbroker.stopLimitMs ?? 0) + 5000;
-const LOOPBACK = /^(127(\.\d+){3}|localhost|\[?::1\]?)$/;
 
 /** An `mqbroker` process for which the container is the supervisor. */
 export class ContainedBroker {
@@ -127,7 +127,7 @@ export class ContainedBroker {
 
 function checkForContainer(host: Host, container: ContainerConfig, file: string, config: BrokerKeys): void {
   if (config.listenPort === 0) throw invalid(file, 'listenPort', 'is 0', 'a broker in a container needs a fixed port');
-  if (hasAccessControl(config) && !hasAccessControl(container) && !LOOPBACK.test(container.bindAddress)) {
+  if (hasAccessControl(config) && !hasAccessControl(container) && !isLoopback(container.bindAddress)) {
     const key = config.aclEnable ? 'aclEnable' : 'authenticationEnabled';
     const hint = "enable access control in the container's file too, or set bindAddress=127.0.0.1 there";
     throw invalid(file, key, 'is true, but anyone could remove this broker through the container', hint);

@@ -33,11 +33,11 @@ it.each([
   '\ufeff{"authenticationEnabled":true}',
   '/* a */ // b\n{authenticationEnabled:true, "grpcServerPort":null,}',
   "{'Authentication_enabled':'true'}",
-])('reads %j from the default file, and from a file of any name', async (text) => {
+])('reads %j from the default file, and from any other .json file', async (text) => {
   write('rmq-proxy.json', text);
   expect(await printed()).toContain('\nauthenticationEnabled=true');
   write('rmq-proxy.json', '{}');
-  expect(await printed('-pc', write('proxy.conf', text))).toContain('\nauthenticationEnabled=true');
+  expect(await printed('-pc', write('proxy.json', text))).toContain('\nauthenticationEnabled=true');
 });
 
 it.each([{ enableACL: true }, { authorizationProvider: 'com.example.Ldap' }, { 'tls.server.crlFile.location': 'x' }])(

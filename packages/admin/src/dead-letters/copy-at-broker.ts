@@ -2,15 +2,8 @@ import type { MessageQueue, Session } from '@batonmq/client/internals';
 import { succeeded } from '@batonmq/cluster-client';
 import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
 
-/**
- * A Java broker does not know these requests, and an older BatonMQ broker denies unknown ones to most users. A letter
- * in tiered storage may have left the broker's log.
- */
-const MUST_BE_SENT: readonly number[] = [
-  ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
-  ResponseCode.NO_PERMISSION,
-  ResponseCode.QUERY_NOT_FOUND,
-];
+/** A Java broker does not know these requests. A letter in tiered storage may have left the broker's log. */
+const MUST_BE_SENT: readonly number[] = [ResponseCode.REQUEST_CODE_NOT_SUPPORTED, ResponseCode.QUERY_NOT_FOUND];
 /** The broker may have to read the letters from its disk. */
 const ATTEMPT_TIMEOUT_MS = 15_000;
 

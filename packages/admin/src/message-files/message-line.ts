@@ -37,6 +37,8 @@ const MEANT_FIELDS = new Map([
   ['properties', 'properties'],
 ]);
 const LONE_SURROGATE = /\p{Surrogate}/u;
+/** A byte order mark is part of a body. */
+const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Converts a message for JSON output: a UTF-8 body as `body`, any other as `bodyHex`. */
 export function messageJson(message: Delivery, withBody = true): object {
@@ -56,8 +58,11 @@ export const formatMessageLine = (message: Delivery): string => JSON.stringify(m
 
 /** A body as text; undefined if it is not UTF-8. */
 export function exactText(body: Buffer): string | undefined {
-  const text = body.toString('utf8');
-  return !text.includes('\uFFFD') || Buffer.from(text, 'utf8').equals(body) ? text : undefined;
+  try {
+    return UTF8.decode(body);
+  } catch {
+    return undefined;
+  }
 }
 
 type Json = Readonly<Record<string, unknown>>;

@@ -1,6 +1,5 @@
-import { isLoopback } from '@batonmq/config';
 import { parseAddress, type Host } from '@batonmq/host';
-import { sleep } from '@batonmq/host/internals';
+import { isLoopback, sleep } from '@batonmq/host/internals';
 import type { ControllerSession } from '../controller/controller-session';
 import type { ReplicaAddresses } from '../controller/replica-addresses';
 import type { SyncStateSet } from '../core/sync-state-set';

@@ -1,10 +1,6 @@
-import { isIPv4 } from 'node:net';
+import { isLoopback } from '@batonmq/host/internals';
 import { ConsoleError } from '../errors';
 import type { ConsoleOptions } from '../options';
-
-/** @param host a name or an IP address, IPv6 without brackets */
-export const isLoopback = (host: string): boolean =>
-  host === 'localhost' || host === '::1' || (isIPv4(host) && host.startsWith('127.'));
 
 /** @throws ConsoleError BAD_OPTION if other machines could use the console without logging in */
 export function checkExposure(

@@ -1,8 +1,8 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
+import { isLoopback } from '@batonmq/host/internals';
 import { ConsoleError } from '../errors';
 import type { ConsoleOptions } from '../options';
-import { isLoopback } from './exposure';
 
 /** Sent with every response. Trusted Types make the browser reject any string that is assigned as HTML. */
 export const SECURITY_HEADERS = {

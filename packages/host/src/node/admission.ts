@@ -5,6 +5,7 @@ import { ConnectionReserve } from './connection-reserve';
 import { InboundConnections } from './inbound-connections';
 import { monotonicMs } from './real-timers';
 import { WaitingInput } from './waiting-input';
+import { withoutIpv4Mapping } from '../ip-address';
 
 const TOTAL_LIMIT = declareLimit('maxConnections');
 const ADDRESS_LIMIT = declareLimit('maxConnectionsPerAddress');
@@ -24,7 +25,6 @@ export interface AdmissionLimits {
 const MAX_RESERVED_DESCRIPTORS = 1024;
 
 /** Dual-stack listeners report IPv4 clients as IPv4-mapped IPv6 addresses. */
-const withoutMapping = (address: string): string => address.replace(/^::ffff:/, '');
 
 /** Enforces connection limits. Rejected connections are closed immediately. */
 export class Admission {
@@ -82,7 +82,7 @@ export class Admission {
   /** Applies the per-address limit. @param announced the `ip:port` from a trusted PROXY header */
   admitFrom(socket: Socket, announced: string | undefined): boolean {
     const given = announced?.slice(0, announced.lastIndexOf(':')) ?? socket.remoteAddress ?? '?';
-    const address = withoutMapping(given);
+    const address = withoutIpv4Mapping(given);
     if (this.isAddressFull(address)) return this.reject(socket, address, ADDRESS_LIMIT);
     this.byAddress.set(address, (this.byAddress.get(address) ?? 0) + 1);
     if (announced !== undefined) this.open.add(socket, announced);
@@ -117,7 +117,9 @@ export class Admission {
   }
 
   private isAddressFull(address: string): boolean {
-    return (this.byAddress.get(withoutMapping(address)) ?? 0) >= (this.options.maxConnectionsPerAddress ?? Infinity);
+    return (
+      (this.byAddress.get(withoutIpv4Mapping(address)) ?? 0) >= (this.options.maxConnectionsPerAddress ?? Infinity)
+    );
   }
 
   /** @param share how much of the reserved descriptors must remain */

@@ -6,6 +6,7 @@ import { setImmediate } from './real-timers';
 import { SmallWrites } from './small-writes';
 import { SocketReader } from './socket-reader';
 import type { WaitingInput } from './waiting-input';
+import { withoutIpv4Mapping } from '../ip-address';
 
 const LARGE_OUTPUT_BYTES = 64 << 10;
 /** Per tick. Further small ones are joined, as are those that wait for earlier output. */
@@ -322,5 +323,5 @@ export class NodeConnection implements Connection {
 
 /** Formats an address as RocketMQ does, converting IPv4-mapped IPv6 addresses to IPv4. */
 function addressOf(host: string | undefined, port: number | undefined): string {
-  return `${host ?? '?'}:${port ?? 0}`.replace(/^::ffff:/, '');
+  return withoutIpv4Mapping(`${host ?? '?'}:${port ?? 0}`);
 }

@@ -1,3 +1,5 @@
+import { withoutIpv4Mapping } from '../ip-address';
+
 /** Connections without a user are closed first while they are more than this share of all. */
 const ANONYMOUS_SHARE = 1 / 8;
 
@@ -88,7 +90,7 @@ export class InboundConnections<T> {
 
 /** Listeners, PROXY headers and HTTP/2 write IPv6 and IPv4-mapped addresses in different ways. */
 export const normalize = (remote: string): string =>
-  remote.startsWith('[') || remote.startsWith(':') ? remote.replace(/[[\]]/g, '').replace(/^::ffff:/, '') : remote;
+  remote.startsWith('[') || remote.startsWith(':') ? withoutIpv4Mapping(remote.replace(/[[\]]/g, '')) : remote;
 
 function largest<K, T>(sets: Iterable<readonly [K, ReadonlySet<T>]>): readonly [K | undefined, ReadonlySet<T>] {
   let most: readonly [K | undefined, ReadonlySet<T>] = [undefined, new Set()];

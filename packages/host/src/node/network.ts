@@ -26,6 +26,7 @@ import { Resolver } from './resolver';
 import { socketTls } from './socket-tls';
 import { NodeTimeShares } from './time-shares';
 import { TlsAcceptor, makeTlsServer, tlsModule } from './tls-acceptor';
+import { withoutIpv4Mapping } from '../ip-address';
 
 const net = process.getBuiltinModule('node:net');
 
@@ -367,6 +368,6 @@ function networksOf(texts: readonly string[]): BlockList {
 }
 
 const isIn = (list: BlockList, address: string): boolean => {
-  const plain = address.replace(/^::ffff:/, '');
+  const plain = withoutIpv4Mapping(address);
   return net.isIP(plain) !== 0 && list.check(plain, net.isIPv6(plain) ? 'ipv6' : 'ipv4');
 };

@@ -33,7 +33,12 @@ async function run(content: Buffer | string, { chunkBytes = 1000, failsAt = Infi
   return { sent, error };
 }
 
-const utf16 = (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le');
+it('refuses UTF-16 at its first line, with the cause', async () => {
+  expect(await run(Buffer.from(`\uFEFF${CLEAN}`, 'utf16le'))).toEqual({
+    sent: [],
+    error: expect.stringMatching(/^line 1: it is not valid UTF-8.*save the file as UTF-8/),
+  });
+});
 
 describe.each([1, 7, 1000])('in chunks of %d bytes', (chunkBytes) => {
   it.each([
@@ -42,8 +47,6 @@ describe.each([1, 7, 1000])('in chunks of %d bytes', (chunkBytes) => {
     ['joined files with marks', `\uFEFF${CLEAN.replace('\n', '\n\uFEFF')}`],
     ['CRLF and blank lines', `\r\n${CLEAN.replaceAll('\n', '\r\n \r\n')}`],
     ['no last line break', CLEAN.trimEnd()],
-    ['UTF-16LE', utf16(CLEAN.replaceAll('\n', '\r\n'))],
-    ['UTF-16BE', utf16(CLEAN).swap16()],
   ])('reads %s', async (_, content) => {
     expect(await run(content, { chunkBytes })).toEqual({ sent: BODIES, error: undefined });
   });

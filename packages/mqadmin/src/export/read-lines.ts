@@ -1,8 +1,8 @@
 import { ClientError } from '@batonmq/admin';
-import { encodingOf } from '@batonmq/host/internals';
 
 /** The largest body, 64 MiB, as JSON escapes, and its properties. */
 const MAX_LINE_BYTES = 400 * 2 ** 20;
+const LINE_FEED = 0x0a;
 
 /**
  * Decodes a line, which has no line feed. An invalid one can thus be skipped.
@@ -12,48 +12,27 @@ export type ReadLine = () => string;
 
 /** Splits a stream into lines. Each result has the lines that one chunk completes. */
 export async function* readLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<Iterable<ReadLine>> {
-  let splitter: LineSplitter | undefined;
-  // A pipe may deliver the byte order mark, or a code unit of UTF-16, in pieces.
-  let rest: Buffer = Buffer.alloc(0);
-  for await (const chunk of chunks) {
-    rest = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
-    if (splitter === undefined && rest.length < 2) continue;
-    splitter ??= new LineSplitter(encodingOf(rest));
-    const end = rest.length - (rest.length % splitter.feed.length);
-    yield splitter.take(rest.subarray(0, end));
-    rest = rest.subarray(end);
-  }
-  yield (splitter ?? new LineSplitter('utf-8')).end(rest);
+  const splitter = new LineSplitter();
+  for await (const chunk of chunks) yield splitter.take(chunk);
+  yield splitter.end();
 }
 
 class LineSplitter {
-  /** One code unit. */
-  readonly feed: Buffer;
-  private readonly decoder: InstanceType<typeof TextDecoder>;
+  private readonly decoder = new TextDecoder('utf-8', { fatal: true });
   private pieces: Buffer[] = [];
   private bytes = 0;
 
-  constructor(private readonly encoding: string) {
-    this.decoder = new TextDecoder(encoding, { fatal: true });
-    this.feed = Buffer.from('\n', encoding === 'utf-8' ? 'utf8' : 'utf16le');
-    if (encoding === 'utf-16be') this.feed.swap16();
-  }
-
-  /** @param chunk whole code units */
   *take(chunk: Buffer): Generator<ReadLine> {
-    const { feed } = this;
     let from = 0;
-    for (let at = chunk.indexOf(feed); at >= 0; at = chunk.indexOf(feed, at + 1)) {
-      if (at % feed.length !== 0) continue;
+    for (let at = chunk.indexOf(LINE_FEED); at >= 0; at = chunk.indexOf(LINE_FEED, from)) {
       yield* this.add(chunk.subarray(from, at));
       yield* this.endLine();
-      from = at + feed.length;
+      from = at + 1;
     }
     yield* this.add(chunk.subarray(from));
   }
 
-  *end(rest: Buffer): Generator<ReadLine> {
-    yield* this.add(rest);
+  *end(): Generator<ReadLine> {
     if (this.bytes > 0) yield* this.endLine();
   }
 
@@ -81,7 +60,7 @@ class LineSplitter {
       return this.decoder.decode(bytes);
     } catch (cause) {
       const hint = 'save the file as UTF-8, and unpack it if it is compressed';
-      throw new ClientError('INVALID_PAYLOAD', `it is not valid ${this.encoding.toUpperCase()}`, { cause, hint });
+      throw new ClientError('INVALID_PAYLOAD', 'it is not valid UTF-8', { cause, hint });
     }
   }
 }

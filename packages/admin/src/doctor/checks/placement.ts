@@ -1,15 +1,14 @@
 import { parseAddress } from '@batonmq/host';
+import { isLoopback } from '@batonmq/host/internals';
 import { placeOf, type Place } from '../../placement/place';
 import { finding, type Check, type Finding } from '../finding';
 import type { Snapshot } from '../snapshot';
 
 const DOMAINS = ['machine', 'zone'] as const;
 
-const LOOPBACK = /^(127(\.\d+){3}|\[?::1\]?|localhost)$/;
-
 /** A cluster that no other machine can reach is for development, and is meant to be on one machine. */
 const isOnLoopback = ({ brokers, controllers }: Snapshot): boolean =>
-  [...brokers, ...controllers].every(({ address }) => LOOPBACK.test(parseAddress(address)?.host ?? ''));
+  [...brokers, ...controllers].every(({ address }) => isLoopback(parseAddress(address)?.host ?? ''));
 
 /** The machine, or else the zone, that holds at least `count` of the places, as in `the zone eu-1a`. */
 function domainWith(count: number, places: readonly Place[]): string | undefined {

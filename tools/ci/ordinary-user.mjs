@@ -95,7 +95,7 @@ function prepare() {
 
 /** Starts the cluster of `npm start`, unless its ports are in use already. @returns a function that stops it */
 async function holdDefaultPorts() {
-  const cluster = spawn(process.execPath, [join(ROOT, 'packages/batonmq/dist/cli.js'), 'up']);
+  const cluster = spawn(process.execPath, [join(ROOT, 'packages/batonmq/dist/cli.js'), 'up', '--temporary']);
   const closed = once(cluster, 'close');
   let output = '';
   const ready = new Promise((resolve) => {

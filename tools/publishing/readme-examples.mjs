@@ -13,7 +13,7 @@ const SERVER = { ready: /boot success/, flags: `${LOCAL} --property listenPort=$
  * `ready` and keep running, or else print `prints` and exit with 0.
  */
 const COMMANDS = {
-  batonmq: { command: /^batonmq up/m, flags: '--single --port 0', ready: /Next: open http/ },
+  batonmq: { command: /^batonmq up/m, flags: '--temporary --single --port 0', ready: /Next: open http/ },
   console: { flags: '--port $PORT', ready: /http:\/\/127/ },
   mqadmin: { command: /^mqadmin clusterList/m, prints: /broker-a/ },
   mqbroker: SERVER,

@@ -74,7 +74,7 @@ describe('the page "the first ten minutes"', () => {
         // distribution.e2e.ts covers the build and the standard ports.
         if (/^(npm ci|npm run dist|export PATH=)/.test(line)) continue;
         if (line === 'npm start') {
-          up = start('batonmq up --port 0');
+          up = start('batonmq up --temporary --port 0');
           await eventually(60_000, 'the cluster is up', () => /broker-a\/3 .*pid \d+\n/.test(up.output));
         } else if (line.startsWith('export NAMESRV_ADDR=')) {
           env = { ...process.env, NAMESRV_ADDR: /name servers.*: +(\S+)/.exec(up.output)?.[1] };

@@ -95,7 +95,7 @@ describe('the local cluster', () => {
   });
 
   it.each(['SIGINT', 'SIGTERM'] as const)('up ends on %s without a process or a file left', async (signal) => {
-    const { child, out, exit } = launch(['up', '--port', '0', '--json'], temporary);
+    const { child, out, exit } = launch(['up', '--temporary', '--port', '0', '--json'], temporary);
     const up = await eventually(60_000, 'the cluster is up', () =>
       out.stdout.endsWith('\n') ? (JSON.parse(out.stdout) as Up) : undefined,
     );
@@ -114,7 +114,7 @@ describe('the local cluster', () => {
   // Only Linux routes all of 127.0.0.0/8 to the loopback interface.
   (process.platform === 'linux' ? it : it.skip)('up listens on 127.0.0.1 only', async () => {
     const { child, out, exit } = launch(
-      ['up', '--port', '0', '--json', '--namesrvs', '1', '--brokers', '1'],
+      ['up', '--temporary', '--port', '0', '--json', '--namesrvs', '1', '--brokers', '1'],
       temporary,
     );
     const up = await eventually(60_000, 'the cluster is up', () =>
@@ -137,7 +137,10 @@ describe('the local cluster', () => {
     'up %s takes broker keys and a listen address',
     async (mode) => {
       const flags = ['--listen', '127.0.0.2', '--property', 'maxMessageSize=2000', '--no-console', '--json'];
-      const { child, out, exit } = launch(['up', '--port', '0', ...mode.split(' '), ...flags], temporary);
+      const { child, out, exit } = launch(
+        ['up', '--temporary', '--port', '0', ...mode.split(' '), ...flags],
+        temporary,
+      );
       const up = await eventually(60_000, 'the cluster is up', () =>
         out.stdout.endsWith('\n') ? (JSON.parse(out.stdout) as Up) : undefined,
       );
@@ -158,7 +161,10 @@ describe('the local cluster', () => {
   );
 
   it.each(MODES)('up %s does not start with an unknown broker key', async (mode) => {
-    const { out, exit } = launch(['up', '--port', '0', ...mode.split(' '), '--property', 'flushDiskTyp=x'], temporary);
+    const { out, exit } = launch(
+      ['up', '--temporary', '--port', '0', ...mode.split(' '), '--property', 'flushDiskTyp=x'],
+      temporary,
+    );
     expect([await within(60_000, 'up ends', exit), out.stderr]).toEqual([
       1,
       expect.stringMatching(/^batonmq: .*flushDiskTyp/),
@@ -167,7 +173,7 @@ describe('the local cluster', () => {
   });
 
   it.each(MODES)('up %s prints an endpoint at which a 5.x client sends, receives and acknowledges', async (mode) => {
-    const { child, out, exit } = launch(['up', '--port', '0', ...mode.split(' ')], temporary);
+    const { child, out, exit } = launch(['up', '--temporary', '--port', '0', ...mode.split(' ')], temporary);
     await eventually(60_000, 'the cluster is up', () => out.stdout.includes('Next: '));
     const [, endpoint = ''] = /endpoint \(for 5\.x clients\): +(\S+)/.exec(out.stdout) ?? [];
     const [, nameServers = ''] = /name servers \(for clients\): +(\S+)/.exec(out.stdout) ?? [];
@@ -191,7 +197,7 @@ describe('the local cluster', () => {
         .listen(port),
     );
     const { child, out, exit } = launch(
-      ['up', '--port', '0', '--json', '--namesrvs', '1', '--brokers', '1'],
+      ['up', '--temporary', '--port', '0', '--json', '--namesrvs', '1', '--brokers', '1'],
       temporary,
     );
     await eventually(
@@ -214,7 +220,7 @@ describe('the local cluster', () => {
   });
 
   it('kill -9 of the launcher also stops its nodes', async () => {
-    const { child, out, exit } = launch(['up', '--port', '0', '--json'], temporary);
+    const { child, out, exit } = launch(['up', '--temporary', '--port', '0', '--json'], temporary);
     const up = await eventually(60_000, 'the cluster is up', () =>
       out.stdout.endsWith('\n') ? (JSON.parse(out.stdout) as Up) : undefined,
     );

@@ -49,7 +49,7 @@ it('real processes: the master is killed under traffic, a successor serves, noth
 
 it('npm start accepts sends, reports a killed broker, and starts it again on Enter', () =>
   withTemporaryDirectory('up', async (directory) => {
-    const up = launch('start', ['up', '--port', '0', '--namesrvs', '1', '--brokers', '2'], directory);
+    const up = launch('start', ['up', '--temporary', '--port', '0', '--namesrvs', '1', '--brokers', '2'], directory);
     const printed = (pattern: RegExp): string => pattern.exec(up.output)?.[1] ?? '';
     try {
       await up.prints('Next: ');

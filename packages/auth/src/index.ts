@@ -33,5 +33,3 @@ export { Audit } from './audit';
 export { nodeSigner } from './node-signer';
 export { checkListedAccount } from './check-listed-account';
 export { readYamlMap } from './read-yaml';
-export { AdmissionGate } from './admission-gate';
-export { admissionScope, choosesClients, type AdmissionKeys, type AdmissionScope } from './admission-scope';

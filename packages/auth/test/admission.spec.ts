@@ -1,9 +1,8 @@
 import { networkConfig, parseProperties, readConfig } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
-import { screenPeer, type PeerGate } from '@batonmq/host/internals';
+import { AdmissionGate, admissionScope, screenPeer, type PeerGate } from '@batonmq/host/internals';
 import { RemotingClient, RemotingServer, ResponseCode } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';
-import { AdmissionGate, admissionScope } from '../src';
 
 function scopeOf(text: string, servesMessages = true) {
   const map = parseProperties(text.replaceAll(' ', '\n'));
@@ -21,6 +20,10 @@ it.each([
   ['namesrvAddr=127.0.0.1:9876;10.0.0.2:9876', 'surroundings'],
   ['namesrvAddr=127.0.0.1:9876 controllerAddr=controller:9877', 'surroundings'],
   ['bindAddress=0.0.0.0', 'everyone'],
+  ['bindAddress=::', 'everyone'],
+  ['bindAddress=198.51.100.1', 'everyone'],
+  ['bindAddress=10.0.0.7', 'surroundings'],
+  ['bindAddress=broker.internal', 'surroundings'],
   ['authenticationEnabled=TRUE', 'everyone'],
   ['aclEnable=true', 'everyone'],
   [CERTIFICATES, 'everyone'],
@@ -90,7 +93,10 @@ describe('a server in a cluster', () => {
 
   it.each([
     ['127.0.0.2', true],
-    ['::ffff:198.51.100.77', true],
+    ['::ffff:198.51.100.77', false],
+    ['::ffff:198.51.100.1', true],
+    ['198.18.0.1', true],
+    ['240.0.0.1', true],
     ['2001:db8:1::7', true],
     ['172.31.0.1', true],
     ['192.168.1.1', true],

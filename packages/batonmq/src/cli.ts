@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import '@batonmq/host/require-node';
+import { randomUUID } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -20,9 +21,10 @@ const UP_COMMANDS: Readonly<Record<string, string>> = {
   npx: 'the same command with "up" instead of "demo"',
 };
 
+const DATA_DIRECTORY = 'batonmq-data';
+
 interface CommonOptions {
   readonly dir?: string;
-  readonly keep?: boolean;
   readonly json?: boolean;
   readonly namesrvs: number;
   readonly brokers: number;
@@ -54,18 +56,24 @@ function addProperty(text: string, before: Record<string, string> = {}): Record<
   return { ...before, [text.slice(0, equals).trim()]: text.slice(equals + 1).trim() };
 }
 
-/** Creates the cluster directory and returns it with a cleanup function. */
-function prepareDirectory(options: CommonOptions): { directory: string; cleanUp: () => void } {
-  if (options.dir !== undefined) mkdirSync(options.dir, { recursive: true });
-  const directory = options.dir === undefined ? mkdtempSync(join(tmpdir(), 'batonmq-')) : resolve(options.dir);
-  const keep = options.keep === true || options.dir !== undefined;
+/** Creates the cluster directory and returns it with a cleanup function. @param dir undefined: a temporary one */
+function prepareDirectory(dir: string | undefined, keep = false): { directory: string; cleanUp: () => void } {
+  if (dir !== undefined) mkdirSync(dir, { recursive: true });
+  const directory = dir === undefined ? mkdtempSync(join(tmpdir(), 'batonmq-')) : resolve(dir);
   return {
     directory,
     cleanUp: () => {
-      if (keep) process.stderr.write(`kept: ${directory}\n`);
+      if (keep || dir !== undefined) process.stderr.write(`kept: ${directory}\n`);
       else rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
     },
   };
+}
+
+/** Stores and Raft logs record their members and ports, so each layout has its own directory. */
+function defaultDirectory({ single, namesrvs, brokers, port: firstPort }: UpOptions): string {
+  const layout = join(DATA_DIRECTORY, single ? 'single' : `${namesrvs}x${brokers}`);
+  if (firstPort === NAMESRV_PORT) return layout;
+  return `${layout}-${firstPort === 0 ? randomUUID().slice(0, 8) : firstPort}`;
 }
 
 /** Runs `work` until it finishes or a signal arrives, then stops and cleans up once. */
@@ -94,10 +102,10 @@ async function runUntilSignal(
   return code;
 }
 
-async function demo(options: CommonOptions & { readonly failovers: number }): Promise<number> {
+async function demo(options: CommonOptions & { readonly failovers: number; readonly keep?: boolean }): Promise<number> {
   const { Demo, isSuccessful } = await import('./demo/demo.js');
   const { printTable } = await import('./demo/view.js');
-  const { directory, cleanUp } = prepareDirectory(options);
+  const { directory, cleanUp } = prepareDirectory(options.dir, options.keep);
   const { namesrvs: nameServers, brokers, failovers } = options;
   const run = new Demo({ directory, nameServers, brokers, failovers });
   const work = async (): Promise<number> => {
@@ -115,8 +123,9 @@ async function demo(options: CommonOptions & { readonly failovers: number }): Pr
   return code;
 }
 
-async function up(options: CommonOptions & UpOptions): Promise<number> {
-  const { directory, cleanUp } = prepareDirectory(options);
+async function up(options: CommonOptions & UpOptions & { readonly temporary?: boolean }): Promise<number> {
+  const dir = options.temporary ? undefined : (options.dir ?? defaultDirectory(options));
+  const { directory, cleanUp } = prepareDirectory(dir);
   const run = new Up(directory, options);
   const work = (): Promise<number> => run.start().then(() => new Promise(() => {}));
   const code = await runUntilSignal(work, () => run.stop(), cleanUp);
@@ -128,18 +137,20 @@ const program = new Command('batonmq')
   .description('A local RocketMQ-compatible cluster with automatic failover');
 const common = (command: Command): Command =>
   command
-    .option('--dir <directory>', 'data directory, kept between runs (default: a temporary directory, removed on exit)')
-    .option('--keep', 'do not remove the temporary directory')
     .option('--namesrvs <count>', 'name servers, each with a controller', count, 3)
     .option('--brokers <count>', 'replicas of the group', count, 3);
 
 common(program.command('demo'))
   .description('kill the master repeatedly under traffic and check for lost messages')
+  .option('--dir <directory>', 'data directory, kept between runs (default: a temporary directory, removed on exit)')
+  .option('--keep', 'do not remove the temporary directory')
   .option('--failovers <count>', 'how many masters to kill', count, 3)
   .option('--json', 'one JSON line on standard output at the end')
   .action(async (options) => process.exit(await demo(options)));
 common(program.command('up'))
   .description('keep a cluster running until Ctrl-C')
+  .option('--dir <directory>', `data directory, kept between runs (default: one in ./${DATA_DIRECTORY})`)
+  .addOption(new Option('--temporary', 'use a temporary directory, and delete it on exit').conflicts('dir'))
   .option(
     '--port <port>',
     'port of the first name server; shifts all other ports too; 0: random ports',

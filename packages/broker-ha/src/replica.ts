@@ -17,6 +17,7 @@ import {
   type RequestInterceptor,
   type Sign,
 } from '@batonmq/remoting';
+import { withAdmission } from '@batonmq/host/internals';
 import { TUNING_KEYS } from './default-options';
 import { HaError } from './errors';
 import type { ReplicationState } from './replica-group';
@@ -65,6 +66,7 @@ const STEP_DOWN_MS = 2000;
  * if (replica.state().role === 'master') await replica.write(() => log.add('hello'));
  */
 export class Replica implements Lifecycle {
+  private readonly host: Host;
   private readonly service: ReplicationService;
   private readonly components: readonly Lifecycle[];
   private stopComponents: (() => Promise<void>) | undefined;
@@ -72,11 +74,13 @@ export class Replica implements Lifecycle {
 
   /** @throws ConfigError for an unknown key or an invalid value; HaError HA_BAD_OPTION, HA_BAD_LOG */
   constructor(
-    private readonly host: Host,
+    baseHost: Host,
     options: ReplicaOptions,
     private readonly log: ReplicaLog,
     access: ReplicaAccess = {},
   ) {
+    const host = withAdmission(baseHost, options, { servesMessages: false });
+    this.host = host;
     const config = readKeys(host, options);
     const addresses = brokerAddresses({ ...config, brokerIP2: config.brokerIP1 });
     const paths = storePaths({

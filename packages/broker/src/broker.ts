@@ -10,7 +10,7 @@ import {
   type Options,
 } from '@batonmq/config';
 import { errorFields, startAll, type Host, type Lifecycle } from '@batonmq/host';
-import { sleep } from '@batonmq/host/internals';
+import { withAdmission, sleep } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { auditChanges } from '@batonmq/protocol';
 import { RequestRouter, ResponseCode, type LocalServer, type Peer } from '@batonmq/remoting';
@@ -54,6 +54,7 @@ interface Parts {
  * await broker.start();
  */
 export class Broker implements Lifecycle {
+  private readonly host: Host;
   private parts: Parts;
   private end = async (): Promise<void> => {};
   /** Set while the parts are being replaced. */
@@ -75,11 +76,13 @@ export class Broker implements Lifecycle {
    * RemotingError DUPLICATE_HANDLER if two capabilities handle the same request code
    */
   constructor(
-    private readonly host: Host,
+    baseHost: Host,
     config: Options<BrokerSettings>,
     private readonly capabilities: readonly Capability[],
     private readonly options: BrokerOptions = {},
   ) {
+    const host = withAdmission(baseHost, { ...config, ...options.capabilityConfig }, { servesMessages: true });
+    this.host = host;
     const schemas = [brokerConfig, remotingServerConfig, ...keysOf(capabilities)] as const;
     const given = { ...config, ...options.capabilityConfig };
     const settings = readOptions(schemas, given, 'the options of Broker', host.machine);

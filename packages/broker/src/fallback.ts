@@ -1,5 +1,6 @@
 import { brokerConfig, readOptions, remotingServerConfig, type Options } from '@batonmq/config';
 import type { Host, Lifecycle } from '@batonmq/host';
+import { withAdmission } from '@batonmq/host/internals';
 import { fallbackAccess } from './capabilities/access/fallback-access';
 import { FallbackForwarder } from './capabilities/forwarding/fallback-forwarder';
 import { catalogOf, keysOf, type CapabilityDeclaration } from './capability';
@@ -24,5 +25,10 @@ export function brokerFallback(
   const schemas = [brokerConfig, remotingServerConfig, ...keysOf(capabilities)] as const;
   const settings = readOptions(schemas, config, 'the options of brokerFallback', host.machine);
   const catalog = catalogOf(capabilities);
-  return new FallbackForwarder(host, settings, fallbackAccess(host, settings, catalog), catalog);
+  return new FallbackForwarder(
+    withAdmission(host, config, { servesMessages: true }),
+    settings,
+    fallbackAccess(host, settings, catalog),
+    catalog,
+  );
 }

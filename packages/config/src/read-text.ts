@@ -7,7 +7,7 @@ const REPLACEMENT = '\uFFFD';
 
 export const LINE_END = /\r\n|\n|\r/;
 
-/** Decodes UTF-8, or what a byte order mark names. Invalid bytes are replaced, because they are harmless in a comment. */
+/** Decodes UTF-8, or what a byte order mark names. Invalid bytes are replaced: they are harmless in a comment. */
 export const decodeText = (bytes: Buffer): string => decode(bytes, 'UTF-8');
 
 /**

@@ -149,7 +149,7 @@ describe('defaults', () => {
       defaultsOf(controllerConfig),
       { controllerType: 'DLedger', processReadEvent: false, metricsExporterType: 'DISABLE' },
     ],
-    ['server', defaultsOf(remotingServerConfig), { serverChannelMaxIdleTimeSeconds: 120, bindAddress: '0.0.0.0' }],
+    ['server', defaultsOf(remotingServerConfig), { serverChannelMaxIdleTimeSeconds: 120, bindAddress: '' }],
     [
       'client',
       defaultsOf(remotingClientConfig, machine),

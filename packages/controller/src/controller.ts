@@ -9,7 +9,7 @@ import {
   type TlsClientOptions,
   type TlsServerOptions,
 } from '@batonmq/host';
-import { resolveAhead, Listeners } from '@batonmq/host/internals';
+import { withAdmission, resolveAhead, Listeners } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { RemotingClient, RemotingServer, type RemotingClientOptions, type RequestInterceptor } from '@batonmq/remoting';
 import type { AddressFallback } from '@batonmq/remoting/internals';
@@ -79,6 +79,7 @@ interface Leadership {
  * await controller.start();
  */
 export class Controller implements Lifecycle {
+  private readonly host: Host;
   /** @internal */
   readonly counters = new ControllerCounters();
   private readonly controllers: ControllerPeers;
@@ -115,11 +116,13 @@ export class Controller implements Lifecycle {
    * @throws ConfigError for an unknown key or an invalid value, or if the peers or this node's id are missing
    */
   constructor(
-    private readonly host: Host,
+    baseHost: Host,
     given: Options<ControllerSettings>,
     consensus: ConsensusFactory,
     private readonly options: ControllerOptions = {},
   ) {
+    const host = withAdmission(baseHost, given, { servesMessages: false });
+    this.host = host;
     const config = readSettings(host, given);
     this.electionListeners = new Listeners(host.log, 'election');
     this.roleListeners = new Listeners(host.log, 'controller role change');

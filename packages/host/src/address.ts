@@ -35,4 +35,4 @@ export const isHostName = (host: string): boolean => !/^[\d.]+$|:/.test(host);
  * Node.js does that for an undefined host, and falls back to IPv4 on machines without IPv6.
  */
 export const listenHost = (bindAddress: string): string | undefined =>
-  bindAddress === '0.0.0.0' ? undefined : bindAddress?.replace(/^\[(.*)\]$/, '$1');
+  bindAddress === '0.0.0.0' || bindAddress === '' ? undefined : bindAddress?.replace(/^\[(.*)\]$/, '$1');

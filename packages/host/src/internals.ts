@@ -1,5 +1,7 @@
 /** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
 export { isHostName, listenHost, splitAddresses, type HostAndPort } from './address';
+export { AdmissionGate } from './admission-gate';
+export { admissionScope } from './admission-scope';
 export { Backoff } from './backoff';
 export { CheckedFile } from './checked-file';
 export { ChurnMap, ChurnSet } from './churn-map';
@@ -67,4 +69,5 @@ export { WatchdogLoop, TICK_MS } from './watchdog/watchdog-loop';
 export { identifyNode } from './identify-node';
 export { jsonSlices } from './json-slices';
 export { probePort } from './probe-port';
+export { withAdmission } from './node/with-admission';
 export { screenPeer, type PeerGate } from './peer-gate';

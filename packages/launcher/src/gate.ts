@@ -1,6 +1,6 @@
-import { AdmissionGate, admissionScope } from '@batonmq/auth';
 import { readNetworkConfig } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
+import { AdmissionGate, admissionScope } from '@batonmq/host/internals';
 import type { Properties } from './launch';
 
 /**

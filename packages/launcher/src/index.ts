@@ -12,3 +12,4 @@ export { version } from './version';
 export { siblingWorkers } from './workers/worker';
 export type { WorkerOptions } from './workers/worker-pool';
 export { reportOnQuit } from './diagnostic-report';
+export { gateFor } from './gate';

@@ -33,7 +33,13 @@ export const networkFor = (
   tls = tlsFor(host, properties),
   gate: PeerGate | undefined = gateFor(host, properties),
 ): Network =>
-  nodeNetwork(host.log, { passedSockets, tls, gate, limits: host.limits, ...admissionFor(host, properties) });
+  nodeNetwork(host.log, {
+    passedSockets,
+    tls,
+    gate: gate ?? 'open',
+    limits: host.limits,
+    ...admissionFor(host, properties),
+  });
 
 /** A host whose limits follow `maxClientMemoryBytes`. @param workers the processes that share that memory */
 export function withLimits(host: Host, { map, source, machine }: Properties, workers = 1): Host {

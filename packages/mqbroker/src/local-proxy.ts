@@ -1,11 +1,13 @@
-import { choosesClients } from '@batonmq/auth';
 import { readConfig, loadConfigLines } from '@batonmq/config';
 import { BatonError, type Host, type Lifecycle } from '@batonmq/host';
 import { NodeNetwork } from '@batonmq/host/internals';
 import type { Composition, Properties } from '@batonmq/launcher';
 import type { Metric } from '@batonmq/metrics';
 import type { LocalServer } from '@batonmq/remoting';
+import { gateFor } from '@batonmq/launcher';
 import { localProxyKeys, type BrokerKeys } from './local-proxy-keys';
+
+const ADMISSION_KEYS = ['bindAddress', 'authenticationEnabled', 'aclEnable'];
 
 /** An in-process gRPC proxy for 5.x clients. Loaded lazily, so that it costs nothing when disabled. */
 export class LocalProxy implements Lifecycle {
@@ -58,9 +60,11 @@ export class LocalProxy implements Lifecycle {
     const map = localProxyKeys(file, { ...this.broker, proxyConfigPath: path });
     // Its own file can open the proxy's port without opening the broker's.
     const { network } = this.host;
-    const isOpen = choosesClients(file) && network instanceof NodeNetwork;
+    const hasOwnRule =
+      ADMISSION_KEYS.some((key) => /^(?!false$)./i.test(file.get(key) ?? '')) && network instanceof NodeNetwork;
+    const gate = gateFor(this.host, { map, source, machine: this.machine, servesMessages: true }) ?? 'open';
     const composition = composeProxy(
-      isOpen ? { ...this.host, network: network.withoutGate() } : this.host,
+      hasOwnRule ? { ...this.host, network: network.withGate(gate) } : this.host,
       { map, source, machine: this.machine },
       { local: this.server, nameServers: () => this.broker.namesrvAddr },
     );

@@ -57,12 +57,11 @@ function compose(host: Host, { map, source, file, machine }: Properties): Compos
   const nameServer = new NameServer(host, config, { ...access, extraConfig });
   const components: Lifecycle[] = [access, nameServer];
 
-  const isAnywhere = config.bindAddress === '0.0.0.0';
-  const addresses = [`${isAnywhere ? '127.0.0.1' : config.bindAddress}:${config.listenPort}`];
+  const bindAddress = config.bindAddress || '0.0.0.0';
+  const isAnywhere = bindAddress === '0.0.0.0';
+  const addresses = [`${isAnywhere ? '127.0.0.1' : bindAddress}:${config.listenPort}`];
   let controller: Controller | undefined;
-  const lines = [
-    `The Name Server boot success. serializeType=JSON, address ${config.bindAddress}:${config.listenPort}`,
-  ];
+  const lines = [`The Name Server boot success. serializeType=JSON, address ${bindAddress}:${config.listenPort}`];
 
   if (config.enableControllerInNamesrv) {
     const stored = file === undefined ? map : new Map(map).set('configStorePath', file);

@@ -1,6 +1,6 @@
 import type { Options } from '@batonmq/config';
 import { errorFields, type Cancel, type FixedText, type Host, type Lifecycle } from '@batonmq/host';
-import { TaskScheduler, parentDirectory } from '@batonmq/host/internals';
+import { withAdmission, TaskScheduler, parentDirectory } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { Requests, standardRequests, auditChanges, isFromApplication, watchRejections } from '@batonmq/protocol';
 import {
@@ -47,6 +47,7 @@ export interface NameServerOptions {
  * @source NamesrvController; namesrv.md
  */
 export class NameServer implements Lifecycle {
+  private readonly host: NameServerHost;
   private readonly config: RuntimeConfig;
   private readonly kv: KvConfig;
   private readonly cache = new RouteCache();
@@ -63,10 +64,12 @@ export class NameServer implements Lifecycle {
    * @throws ConfigError for an unknown key or an invalid value
    */
   constructor(
-    private readonly host: NameServerHost,
+    baseHost: NameServerHost,
     config: Options<NameServerConfig> = {},
     private readonly options: NameServerOptions = {},
   ) {
+    const host = withAdmission(baseHost, config, { servesMessages: false });
+    this.host = host;
     this.config = runtimeConfig(host, config);
     const { bindAddress, listenPort, kvConfigPath, serverChannelMaxIdleTimeSeconds } = this.config.values;
     this.kv = new KvConfig(host.files, kvConfigPath);

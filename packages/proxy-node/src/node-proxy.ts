@@ -1,6 +1,6 @@
 import { networkConfig, readConfig, readOptions, ConfiguredTls, type Options } from '@batonmq/config';
 import { BatonError, textOf, type Host, type Lifecycle, type TlsServerOptions } from '@batonmq/host';
-import { probePort } from '@batonmq/host/internals';
+import { withAdmission, probePort } from '@batonmq/host/internals';
 import { CertificateExpiry, type Metric } from '@batonmq/metrics';
 import { Proxy, proxyConfig, CallLatencies, proxyMetrics, type ProxyOptions, type ProxySettings } from '@batonmq/proxy';
 import { GrpcServer } from './grpc/grpc-server';
@@ -12,6 +12,7 @@ import { nodeAcceptor, nodeNetworkOf } from './node-acceptor';
  * await new NodeProxy(nodeHost(silentLog), { namesrvAddr: '127.0.0.1:9876' }).start();
  */
 export class NodeProxy implements Lifecycle {
+  private readonly host: Host;
   private proxy: Proxy | undefined;
   private readonly latencies: CallLatencies;
   readonly metrics: readonly Metric[];
@@ -22,10 +23,12 @@ export class NodeProxy implements Lifecycle {
 
   /** @throws ConfigError for an unknown key or an invalid value */
   constructor(
-    private readonly host: Host,
+    baseHost: Host,
     config: Options<ProxySettings>,
     private readonly options: Pick<ProxyOptions, 'remoting' | 'local' | 'catalog' | 'siblings' | 'nameServers'> = {},
   ) {
+    const host = withAdmission(baseHost, config, { servesMessages: true });
+    this.host = host;
     this.config = readOptions([proxyConfig], config, 'the options of NodeProxy', host.machine);
     this.latencies = new CallLatencies(host.clock);
     this.expiry = new CertificateExpiry(host, () => this.ownTls?.expiries() ?? [], 'batonmq_proxy_tls_expiry');

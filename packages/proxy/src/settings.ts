@@ -39,8 +39,8 @@ export const proxyConfig = schema('proxy', {
   proxyClusterName: text('DefaultCluster', { doc: 'value of the metric label cluster' }),
   proxyName: optionalText({ doc: 'value of the metric label node_id; default: the host name' }),
   bindAddress: asHost(
-    text('0.0.0.0', {
-      doc: "interface that both ports listen on; in a broker, the default is the broker's. If unset, a proxy without access control admits only its surroundings",
+    text('', {
+      doc: "interface that both ports listen on; empty: all, or in a broker the broker's. If empty or private, a proxy without access control admits only its surroundings",
     }),
   ),
   grpcServerPort: int(8081, {

@@ -1,4 +1,5 @@
 import type { RunningConsole } from '@batonmq/console';
+import { isLoopback } from '@batonmq/host/internals';
 import { NAMESRV_PORT, remotingAddressOf } from '../development-settings';
 import { advertisedAddress } from './advertised-address';
 import type { ClusterAddresses, ClusterSettings, DevelopmentCluster } from './development-cluster';
@@ -37,13 +38,13 @@ export class Up {
     this.cluster = cluster;
     const addresses = await cluster.start();
     if (options.console) this.webConsole = await serveConsole(addresses, options.port);
-    if (!/^127\.|^::1$/.test(listen)) {
+    if (!isLoopback(listen)) {
       process.stderr.write(`warning: every machine that reaches ${listen} can use and reconfigure this cluster\n`);
     }
     const consoleUrl = this.webConsole?.url;
     const { failoverHint: _, ...fields } = addresses;
     const json = JSON.stringify({ ...fields, consoleUrl, directory });
-    process.stdout.write(`${options.json ? json : summaryOf(addresses, consoleUrl)}\n`);
+    process.stdout.write(`${options.json ? json : summaryOf(addresses, consoleUrl, directory)}\n`);
   }
 
   async stop(): Promise<void> {
@@ -78,13 +79,14 @@ async function serveConsole(
   return startConsole({ ...options, port }).catch(() => startConsole({ ...options, port: 0 }));
 }
 
-function summaryOf(addresses: ClusterAddresses, consoleUrl: string | undefined): string {
+function summaryOf(addresses: ClusterAddresses, consoleUrl: string | undefined, directory: string): string {
   const { namesrvAddr, grpcEndpoint, controllerAddr, nodes, failoverHint } = addresses;
   const rows = Object.entries({
     'console (for your browser):': consoleUrl,
     'name servers (for clients):': namesrvAddr,
     'endpoint (for 5.x clients):': grpcEndpoint,
     'controllers (for operators):': controllerAddr,
+    'data and logs:': directory,
   });
   const look = consoleUrl === undefined ? 'connect a client' : `open ${consoleUrl}`;
   return [

@@ -11,8 +11,8 @@ export const remotingServerKeys = {
     doc: 'where to listen; name server 9876, broker 10911; 0: ephemeral port',
   }),
   bindAddress: asHost(
-    text('0.0.0.0', {
-      doc: 'interface to listen on; if unset, a server without access control admits only its surroundings',
+    text('', {
+      doc: 'interface to listen on; empty: all. If empty or private, a server without access control admits only its surroundings',
     }),
   ),
   serverWorkerThreads: int(8, { ...noThreads, doc: 'threads of the Netty pipeline' }),

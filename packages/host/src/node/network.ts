@@ -44,8 +44,8 @@ export interface NetworkOptions extends AdmissionLimits {
    * which prevents address spoofing.
    */
   readonly trustedProxies?: readonly string[] | undefined;
-  /** Default: everyone may connect. @internal */
-  readonly gate?: PeerGate | undefined;
+  /** Default: a server applies its own rule, and other listeners admit everyone. @internal */
+  readonly gate?: PeerGate | 'open' | undefined;
   /** Ports whose connections another process accepts. @internal */
   readonly passedSockets?: PassedSockets | undefined;
 }
@@ -88,9 +88,13 @@ export class NodeNetwork implements Network {
     return new NodeNetwork(this.log, { ...this.options, tls }, this.admission);
   }
 
-  /** Returns a network that admits everyone, and shares all else with this one. */
-  withoutGate(): NodeNetwork {
-    return new NodeNetwork(this.log, { ...this.options, gate: undefined }, this.admission);
+  get hasAdmissionRule(): boolean {
+    return this.options.gate !== undefined;
+  }
+
+  /** Returns a network with another admission rule, which shares all else with this one. */
+  withGate(gate: PeerGate | 'open'): NodeNetwork {
+    return new NodeNetwork(this.log, { ...this.options, gate }, this.admission);
   }
 
   listen(address: ListenAddress, onConnection: (connection: Connection) => void): Promise<Listener> {
@@ -169,7 +173,7 @@ export class NodeNetwork implements Network {
         const close = async (): Promise<void> => {
           if (server.listening) server.close();
         };
-        resolve({ host: host === '0.0.0.0' ? host : bound.address, port: bound.port, close });
+        resolve({ host: listenHost(host) === undefined ? '0.0.0.0' : bound.address, port: bound.port, close });
       });
     });
   }
@@ -306,7 +310,7 @@ export class NodeNetwork implements Network {
   /** Comes before the PROXY header is read, so that nothing a peer sends can decide. */
   private screen(socket: Socket, canBeTold: boolean | undefined, serve: (refusal: string | undefined) => void): void {
     const { gate } = this.options;
-    if (gate === undefined) return serve(undefined);
+    if (gate === undefined || gate === 'open') return serve(undefined);
     const destroy = (): void => void socket.destroy();
     socket.on('error', destroy);
     const peer = { remote: `${socket.remoteAddress}:${socket.remotePort}`, canBeTold, destroy };

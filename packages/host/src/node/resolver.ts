@@ -19,7 +19,9 @@ interface Name {
 const systemLookup = (name: string): Promise<LookupAddress[]> => {
   const dns = process.getBuiltinModule('node:dns');
   // The hints are those of `net.connect`.
-  return dns.promises.lookup(name, { all: true, hints: process.platform === 'win32' ? 0 : dns.ADDRCONFIG });
+  const hints = process.platform === 'win32' ? 0 : dns.ADDRCONFIG;
+  // A private network's IPv6 addresses are often global, and a server without access control would refuse them.
+  return dns.promises.lookup(name, { all: true, hints, order: 'ipv4first' });
 };
 
 /**

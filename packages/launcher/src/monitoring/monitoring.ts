@@ -82,9 +82,11 @@ export function monitoringOf(
   };
 
   const bindAddress = map.get('bindAddress')?.trim() || '0.0.0.0';
-  // An address of its own opens a port to everyone, as bindAddress does.
+  // An address of its own means for a port what bindAddress means for the server.
   const hostOf = (ownHost: string) =>
-    ownHost === '' ? { host: bindAddress, alsoOnLoopback: true, gate } : { host: ownHost };
+    ownHost === ''
+      ? { host: bindAddress, alsoOnLoopback: true, gate }
+      : { host: ownHost, gate: gateFor(host, { ...properties, map: new Map([...map, ['bindAddress', ownHost]]) }) };
 
   const watchers: Lifecycle[] = [own];
   if (operatorPort > 0) {

@@ -83,7 +83,8 @@ export class RemotingPort implements Lifecycle {
     this.siblings = deps.siblings && new SiblingRequests(host, deps.sessions, deps.operators, deps.siblings);
     this.groups = new ReplicaGroups(host, deps.brokers, () => this.restoreRegistrations());
 
-    const ownAddress = isWildcard(config.bindAddress) ? host.machine.address : config.bindAddress;
+    const ownAddress =
+      config.bindAddress === '' || isWildcard(config.bindAddress) ? host.machine.address : config.bindAddress;
     const { remotingAccessAddr = ownAddress, remotingAccessPort } = config;
     this.routes = new AdvertisedRoutes({
       nameServers: deps.nameServers,

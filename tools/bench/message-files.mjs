@@ -69,7 +69,7 @@ async function round(count, name) {
   writeInput(input, count);
   await mqadmin('updateTopic', '-c', 'DefaultCluster', '-t', name);
   await measure(count, 'importMessages', '-t', name, '-f', input);
-  await measure(count, 'exportMessages', '-t', name, '-f', output);
+  await measure(count, 'exportMessages', '-t', name, '-f', output, '--overwrite');
 
   await mqadmin('updateTopic', '-c', 'DefaultCluster', '-t', `%DLQ%${name}`, '-r', '1', '-w', '1');
   await mqadmin('importMessages', '-t', `%DLQ%${name}`, '-f', output);

@@ -119,7 +119,7 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
 
     await followAndCheck('Damaged disk');
 
-    await run('mkdir backup; mqadmin saveControllerState -f backup/controllers.json');
+    await run('mkdir backup; mqadmin saveControllerState -f backup/controllers.json --overwrite');
     await run('for n in n1 n2; do stop controller-$n; rm -r $DATA/controller-$n; done');
     await until(DOCTOR, /no controller is active; 1 of 3/);
     await sendAndReadAll();

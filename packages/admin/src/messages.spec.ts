@@ -21,8 +21,7 @@ it.each([
   ['payments', undefined],
 ])('atLogOffset returns only a message that is stored in the topic: %s', async (topic, queueOffset) => {
   const rpc = {
-    invoke: async () => ({ body: deadLetter() }),
-    session: { host: nodeHost(silentLog) },
+    session: { host: nodeHost(silentLog), invoke: async () => ({ code: 0, body: deadLetter() }) },
   } as unknown as AdminRpc;
   const message = await new MessageAdmin(rpc).atLogOffset({ address: 'a:1', brokerName: 'a' }, 0, topic);
   expect(message?.queueOffset).toBe(queueOffset);
@@ -44,13 +43,13 @@ describe('byOffsetId', () => {
     ['C0000201', undefined, []],
   ])('asks only registered brokers: host %s, topic %s', async (host, topic, expected) => {
     const asked: string[] = [];
+    const invoke = async (address: string) => {
+      asked.push(address);
+      return { code: 0, body: deadLetter() };
+    };
     const rpc = {
-      invoke: async (address: string) => {
-        asked.push(address);
-        return { body: deadLetter() };
-      },
       nameServerJson: async () => cluster,
-      session: { host: nodeHost(silentLog), routes: { of: route, refresh: route } },
+      session: { host: nodeHost(silentLog), invoke, routes: { of: route, refresh: route } },
     } as unknown as AdminRpc;
     const outcome = await new MessageAdmin(rpc).byOffsetId(`${host}00002A9F${'0'.repeat(16)}`, topic).then(
       () => 'found',

@@ -3,19 +3,22 @@ import {
   copyOf,
   nextQueue,
   onBroker,
-  queueOfKey,
+  tagMatcher,
   readDeliveriesInSteps,
   sendRequest,
   type Delivery,
   type MessageQueue,
 } from '@batonmq/client/internals';
 import {
+  succeeded,
+  masterOf,
   ClientError,
   responseCodeOf,
   canRead,
   queueOfHash,
   readableQueues,
   type TopicRoute,
+  type WritableQueue,
 } from '@batonmq/cluster-client';
 import {
   PROPERTY,
@@ -28,11 +31,15 @@ import {
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import { textOf } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
+import { limitOf } from '@batonmq/remoting/internals';
 import type { AdminRpc } from './admin-rpc';
 import { clusterInfo, locationsOf } from './cluster';
 import { isDenied, notReadable } from './errors';
 import { HOLDING_TOPICS, isHeldFor, isRecall, newestFirst } from './held-messages';
 import { tracesOf, type Trace } from './traces';
+import { GRPC_PRODUCER_MARK, queueOfOrderKey } from './queue-of-key';
+import { PAUSE_MS, QUOTA_PATIENCE_MS, pullsOf } from './reading/read-queue';
 
 /** Limits of a message query. `beginMs` and `endMs` bound the store time, in epoch ms; default: unbounded. */
 export interface KeySearch {
@@ -212,7 +219,7 @@ export class MessageAdmin {
   }
 
   /**
-   * Reads a queue lazily, in offset order.
+   * Reads a queue lazily, in offset order. It waits out a quota, and fails rather than leave a message out.
    * @param to exclusive; default: the current end
    * @param maxPerPull two responses of so many messages are in memory
    */
@@ -225,23 +232,21 @@ export class MessageAdmin {
     maxPerPull = MAX_PER_PULL,
   ): AsyncGenerator<Delivery, void, undefined> {
     const end = to ?? (await this.range(queue)).maxOffset;
-    const pull = (offset: number): Promise<RemotingCommand> =>
-      this.pull(queue, offset, Math.min(maxPerPull, end - offset), subscription, expressionType);
-    let next = from;
-    let pending = next < end ? pull(next) : undefined;
-    while (pending !== undefined) {
-      const response: RemotingCommand = await pending;
-      if (response.code === ResponseCode.PULL_NOT_FOUND) return;
-      const { nextBeginOffset } = Requests.PullMessage.response.header.of(response);
-      // The broker reads on while this response is processed.
-      pending = nextBeginOffset > next && nextBeginOffset < end ? pull(nextBeginOffset) : undefined;
-      // Its failure is thrown in the next round, unless the caller has stopped reading.
-      pending?.catch(() => {});
-      next = nextBeginOffset;
-
-      for (const message of await this.decode(response.body, queue.topic, queue.brokerName)) {
-        const located = message.properties.has(PROPERTY.lmqNames) ? withOffsetIn(queue.topic, message) : message;
-        if (located.queueOffset < end) yield located;
+    const { topic, brokerName, queueId, routeTopic = topic } = queue;
+    const { host, routes } = this.rpc.session;
+    const source = {
+      host,
+      name: `queue ${queueId} of ${topic} on ${brokerName}`,
+      pull: (offset: number) =>
+        this.pull(queue, offset, Math.min(maxPerPull, end - offset), subscription, expressionType),
+      hasMaster: async () => masterOf(await routes.refresh(routeTopic), brokerName) !== undefined,
+    };
+    // Brokers compare only the hash codes of tags.
+    const hasTag = tagMatcher({ expressionType, subString: subscription });
+    for await (const body of pullsOf(source, from, end)) {
+      for (const message of await this.decode(body, topic, brokerName)) {
+        const located = message.properties.has(PROPERTY.lmqNames) ? withOffsetIn(topic, message) : message;
+        if (located.queueOffset < end && hasTag?.(located) !== false) yield located;
       }
     }
   }
@@ -309,7 +314,7 @@ export class MessageAdmin {
     });
     const response = await this.rpc.session.invoke(await this.addressOf(queue), request, 10_000);
     if (PULL_ANSWERS.includes(response.code)) return response;
-    const text = `reading ${queue.topic} failed with code ${response.code}: ${response.remark ?? ''}`;
+    const text = `the pull failed with code ${response.code}: ${response.remark ?? ''}`;
     throw new ClientError('REQUEST_FAILED', text, { responseCode: response.code });
   }
 
@@ -325,8 +330,25 @@ export class MessageAdmin {
   }
 
   private async recordAt(address: string, offset: number, topic: string | undefined): Promise<Buffer | undefined> {
-    const request = { ...Requests.ViewMessageById.request({ offset, topic }), timeoutMs: 2000 };
-    return (await this.rpc.invoke(address, `the message at log offset ${offset}`, request)).body;
+    const request = { ...Requests.ViewMessageById.request({ offset, topic }), timeoutMs: 5000 };
+    return (await this.invokeRead(address, `the message at log offset ${offset}`, request)).body;
+  }
+
+  /** Waits out the user's read quota. */
+  private async invokeRead(
+    address: string,
+    what: string,
+    request: OutgoingRequest & { timeoutMs: number },
+  ): Promise<RemotingCommand> {
+    const { clock, timers } = this.rpc.session.host;
+    const deadlineMs = clock.monotonicMs() + QUOTA_PATIENCE_MS;
+    for (;;) {
+      const response = await this.rpc.session.invoke(address, request, request.timeoutMs);
+      if (limitOf(response) !== 'quota.readBytes' || clock.monotonicMs() > deadlineMs) {
+        return succeeded(response, `${what} at ${address}`);
+      }
+      await sleep(timers, PAUSE_MS);
+    }
   }
 
   private async query(
@@ -370,7 +392,7 @@ export class MessageAdmin {
     const header = { topic, key, maxNum: max, beginTimestamp: beginMs, endTimestamp: endMs, ...kind };
     const request = { ...Requests.QueryMessage.request(header), timeoutMs: 10_000 };
     try {
-      const { body } = await this.rpc.invoke(address, `messages with key ${key}`, request);
+      const { body } = await this.invokeRead(address, `messages with key ${key}`, request);
       return await this.decode(body, topic, brokerName);
     } catch (error) {
       if (responseCodeOf(error) === ResponseCode.QUERY_NOT_FOUND) return [];
@@ -421,8 +443,10 @@ const withOffsetIn = (topic: string, message: Delivery): Delivery => ({
 function queueFor({ properties, queueOffset }: Delivery, route: TopicRoute) {
   const liteTopic = properties.get(PROPERTY.liteTopic);
   const key = properties.get('__SHARDINGKEY');
-  if (liteTopic === undefined) return key === undefined ? nextQueue(route, queueOffset, {}) : queueOfKey(route, key);
-  const queue = queueOfHash(route, liteTopic);
+  let queue: WritableQueue | undefined;
+  if (liteTopic !== undefined) queue = queueOfHash(route, liteTopic);
+  else if (key !== undefined) queue = queueOfOrderKey(route, key, properties.has(GRPC_PRODUCER_MARK));
+  else return nextQueue(route, queueOffset, {});
   return queue && onBroker(queue.brokerName, queue.queueId)(route);
 }
 

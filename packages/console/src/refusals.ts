@@ -44,6 +44,11 @@ export const REFUSALS = {
   'no-receiver': ['BAD_REQUEST', 'no online consumer would get the next letter: {problem}'],
   'redrive-record': ['BAD_REQUEST', 'the offsets of {name} record which dead letters were redriven or discarded'],
   'letters-busy': ['CONFLICT', 'the dead letters of {name} are being redriven or discarded'],
+  'letters-gone': ['NOT_FOUND', 'handled {count}, but found no waiting letter with the id {ids}'],
+  'unknown-groups': [
+    'CLUSTER_ERROR',
+    'the controllers cannot tell whether a replica group is missing: {problem} (mqadmin can export from the running groups)',
+  ],
   'own-user': [
     'BAD_REQUEST',
     '{name} signs this request and would lose access halfway through it (use mqadmin updateUser, or make the change as another Super user)',

@@ -6,6 +6,12 @@ import type { Workspace } from '../src/workspace/workspace';
 const TOPIC = { readQueueNums: 4, writeQueueNums: 4, perm: 6 };
 const GROUP = { consumeEnable: true, consumeBroadcastEnable: true, consumeMessageOrderly: false, retryMaxTimes: 16 };
 const RESET = { group: 'billing', topic: 'orders', to: 'end' };
+const LETTER = { messageId: 'A1', deadSinceMs: 5 };
+
+async function handlesLetter(_: unknown, options: unknown): Promise<number> {
+  (options as { onProgress(count: number, letters: object[]): void }).onProgress(1, [LETTER]);
+  return 1;
+}
 
 /** Replica groups `a` and `b`, of which `a` has the topic `orders` and the group `billing`. */
 function cluster(registered = ['a', 'b'], brokerIdOfB = 0) {
@@ -102,13 +108,23 @@ it('keeps the group that records redrives', () =>
 it('runs one redrive of a group at a time, over all users', async () => {
   const ann = cluster();
   const bob = cluster();
-  const input = { group: 'billing', max: 1 };
+  const input = { group: 'billing', letters: [LETTER] };
   ann.change.mockRejectedValue(new Error('timeout'));
   expect(await Promise.allSettled([ann.run('redrive', input), bob.run('redrive', input)])).toMatchObject([
     { reason: { message: 'timeout' } },
     { reason: { code: 'CONFLICT' } },
   ]);
+  bob.change.mockImplementation(handlesLetter);
   expect(await bob.run('redrive', input)).toEqual({ redriven: 1 });
+});
+
+it('redrives only the letters that the user has seen, and names those that are gone', async () => {
+  const { run, change } = cluster();
+  change.mockImplementation(handlesLetter);
+  const letters = [LETTER, { messageId: 'B2', deadSinceMs: 6 }];
+  await expect(run('redrive', { group: 'billing', letters })).rejects.toThrow(/handled 1, .* id B2$/);
+  expect(change).toHaveBeenCalledWith('billing', expect.objectContaining({ letters, max: 2 }));
+  await expect(run('redrive', { group: 'billing', max: 1 })).rejects.toMatchObject({ code: 'BAD_REQUEST' });
 });
 
 it('lists dead letters without the replica groups that have only slaves', async () =>

@@ -69,5 +69,6 @@ export { WatchdogLoop, TICK_MS } from './watchdog/watchdog-loop';
 export { identifyNode } from './identify-node';
 export { jsonSlices } from './json-slices';
 export { probePort } from './probe-port';
+export { FILE_MODE } from './node/file-modes';
 export { withAdmission } from './node/with-admission';
 export { screenPeer, type PeerGate } from './peer-gate';

@@ -80,7 +80,7 @@ describe('mqadmin and the client with access control', () => {
         );
         expect((await move('importUsers', '--dry-run')).error).toContain('the user audit is invalid');
         await run('createUser', '-b', master, '-u', 'kept', '-p', 'sesame');
-        expect((await move('exportUsers')).code).toBe(0);
+        expect((await move('exportUsers', '--overwrite')).code).toBe(0);
         expect(statSync(file).mode & 0o777).toBe(0o600);
         await run('deleteUser', '-b', master, '-u', 'kept');
         await run('createUser', '-b', master, '-u', 'surplus', '-p', 'sesame');

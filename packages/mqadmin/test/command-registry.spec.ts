@@ -62,6 +62,12 @@ describe('the subcommands', () => {
   it.each([
     [['topicList', '--tls', 'false'], /"false" belongs to no option/],
     [['isSafeToStop', 'a:1', 'b:1'], /too many arguments/],
+    [['discardDeadLetters', '-g', 'a', '-r', 'card', '--reason', 'declined'], /'-r, --reason <text>' takes one value/],
+    [['topicList', '-n', 'a:1', '-n', 'b:1'], /'-n, --namesrvAddr <list>' takes one value/],
+    [['discardDeadLetters', '-g', 'a', '-r', 'card', 'declined'], /"declined" belongs to no option/],
+    [['importMessages', '-t', 'a', '--watch'], /--watch would repeat the change/],
+    [['queryMsgById', '-t', 'a', '-i', 'b', '-s', 'true', '--watch'], /--watch would repeat the change/],
+    [['topicList', '--watch', '2s'], /--watch: expected seconds/],
     [['deleteTopics'], /did you mean deleteTopic\?/],
     [['switchTimerEngine'], /one timer engine/],
     [['removeBroker', '-c', 'a:1', '-b', 'broker-a:1'], /expected clusterName:brokerName:brokerId/],

@@ -182,7 +182,9 @@ describe('mqadmin against running controllers and brokers', () => {
       const lost = readFileSync(file, 'utf8').trim().split('\n');
       expect(lost.map((line) => (JSON.parse(line) as { body: string }).body)).toEqual(['1', '2', '3']);
       expect(await run('importMessages', '-t', 'orders', '-f', file)).toMatch(/^3 messages imported/);
-      expect(await run('exportTruncatedMessages', store, '--missing', '-f', file)).toMatch(/^0 messages/);
+      expect(await run('exportTruncatedMessages', store, '--missing', '-f', file, '--overwrite')).toMatch(
+        /^0 messages/,
+      );
       expect(await run('exportTruncatedMessages', join(directory, 'nowhere'))).toMatch(/exit 3$/);
       expect(await run('exportTruncatedMessages', directory)).toMatch(/no store in [^]*exit 3$/);
     }),

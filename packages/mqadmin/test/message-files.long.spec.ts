@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Consumer, NonRetryableError, Producer, type Delivery } from '@batonmq/client';
@@ -87,10 +87,12 @@ it('names the line that a broker rejects, and creates no topic', async () => {
 });
 
 it.each([
-  ['exportMessages -t mistyped', 3],
-  ['exportMessages -t orders -b now -e 2026-01-31T08:00:00Z', 2],
+  ['exportMessages -t mistyped --overwrite', 3],
+  ['exportMessages -t orders', 2],
+  ['exportMessages -t orders -b now -e 2026-01-31T08:00:00Z --overwrite', 2],
   ['exportDeadLetters -g TOOLS_CONSUMER', 2],
-  ['exportDeadLetters -g mistyped -m 0', 2],
+  ['exportDeadLetters -g mistyped -m 0 --overwrite', 2],
+  ['saveControllerState', 2],
 ])('%s leaves an earlier export as it is', async (command, code) => {
   writeFileSync(file, 'earlier');
   expect((await run(...command.split(' '), '-f', file)).code).toBe(code);
@@ -99,8 +101,9 @@ it.each([
 
 it('writes an empty file for an empty selection', async () => {
   writeFileSync(file, 'earlier');
-  expect((await run('exportMessages', '-t', 'orders', '-s', 'other', '-f', file)).code).toBe(0);
+  expect((await run('exportMessages', '-t', 'orders', '-s', 'other', '-f', file, '--overwrite')).code).toBe(0);
   expect(readFileSync(file, 'utf8')).toBe('');
+  expect(statSync(file).mode & 0o007).toBe(0);
 });
 
 it('adds discarded letters to a file, and keeps those that it cannot save', async () => {

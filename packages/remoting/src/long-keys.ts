@@ -32,12 +32,12 @@ export const MAX_HEADER_VALUES = 256;
 const UNCHECKED_LENGTH = 1024;
 
 /** Whether JSON text is long and has more than {@link MAX_HEADER_VALUES} values, at any depth. */
-export function hasManyValues(text: string): boolean {
+export function hasManyValues(text: string, max = MAX_HEADER_VALUES): boolean {
   if (text.length <= UNCHECKED_LENGTH) return false;
   for (let at = 0, count = 0; at < text.length; at++) {
     const char = text[at];
     if (char === '"') at = endOfString(text, at);
-    else if ((char === ',' || char === '[' || char === '{') && ++count > MAX_HEADER_VALUES) return true;
+    else if ((char === ',' || char === '[' || char === '{') && ++count > max) return true;
   }
   return false;
 }

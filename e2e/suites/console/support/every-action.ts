@@ -1,5 +1,6 @@
 const topic = { readQueueNums: 1, writeQueueNums: 1, perm: 6 };
 const group = { consumeEnable: false, consumeBroadcastEnable: false, consumeMessageOrderly: false, retryMaxTimes: 1 };
+const letters = [{ messageId: 'A1', deadSinceMs: 1 }];
 
 /** A valid request for each action of the console, on the data of the security suite. */
 export const everyAction = (brokerId: number, masterEpoch: number) => ({
@@ -13,8 +14,8 @@ export const everyAction = (brokerId: number, masterEpoch: number) => ({
   resetOffsets: { group: 'billing', topic: 'orders', to: 0 },
   sendMessage: { topic: 'orders', body: 'forged', keys: [], properties: {}, trace: false },
   // Without a topic, a redrive ends before it needs a permission, because no member of the group is online.
-  redrive: { group: 'refunds', max: 1, topic: 'payments' },
-  discardDeadLetters: { group: 'refunds', max: 1 },
+  redrive: { group: 'refunds', letters, topic: 'payments' },
+  discardDeadLetters: { group: 'refunds', letters },
   createUser: { username: 'new', password: 'new', userType: 'Normal' },
   updateUser: { username: 'admin', userType: 'Normal', userStatus: 'disable' },
   deleteUser: { username: 'admin' },

@@ -136,11 +136,11 @@ export function groupTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
     await tab.page.getByLabel('Last error contains').fill('declined');
     await tab.page.keyboard.press('Enter');
     await tab.sees('1–3 of 3');
-    await tab.begin('Redrive', { 'Number of messages': '2' });
+    await tab.page.getByRole('button', { name: 'Redrive the letter' }).first().click();
     await tab.check('dead-letters-redrive');
-    expect(await tab.confirm()).toBe('Messages redriven: 2');
-    await tab.sees('1–1 of 1');
-    expect(await tab.perform('Redrive', { 'Publish to topic': 'payments' })).toBe('Messages redriven: 1');
+    expect(await tab.confirm()).toBe('Messages redriven: 1');
+    await tab.sees('1–2 of 2');
+    expect(await tab.perform('Redrive', { 'Publish to topic': 'payments' })).toBe('Messages redriven: 2');
     await tab.sees('No dead letters');
     await soon('the consumer gets them', () => expect([...shop().refunded].sort()).toEqual([...bodies].sort()));
     expect(await cluster.admin.deadLetters.count('refunds')).toBe(0);

@@ -28,8 +28,8 @@ export interface HandlingOptions extends DeadLetterSelection {
   readonly max?: number | undefined;
   /** Ends the call between two steps, so that no letter is repeated. */
   readonly signal?: AbortSignal | undefined;
-  /** Called after each step with the number of letters that are recorded as handled. */
-  readonly onProgress?: ((count: number) => void) | undefined;
+  /** Called after each step with the number of letters that are recorded as handled, and those of this step. */
+  readonly onProgress?: ((count: number, letters: readonly DeadLetter[]) => void) | undefined;
   /** Called if the call has to wait for another redrive or discard of the group. */
   readonly onWait?: (() => void) | undefined;
 }
@@ -61,7 +61,7 @@ interface Job extends HandlingOptions {
   handled: number;
 }
 
-const SELECTION_KEYS = ['ids', 'key', 'reason', 'beginMs', 'endMs'];
+const SELECTION_KEYS = ['ids', 'letters', 'key', 'reason', 'beginMs', 'endMs'];
 const HANDLING_KEYS = [...SELECTION_KEYS, 'max', 'signal', 'onProgress', 'onWait'];
 
 /**
@@ -180,7 +180,7 @@ export class DeadLetterAdmin {
       await requeue(this.session, job.group, range, passed);
       await this.cursor.save(range, next);
       job.handled += selected.length;
-      job.onProgress?.(job.handled);
+      job.onProgress?.(job.handled, selected);
       if (refusal !== undefined) throw refusal.error;
     }
   }

@@ -19,15 +19,22 @@ export interface DeadLetterSelection {
   /** Bounds of `deadSinceMs`, both inclusive. */
   readonly beginMs?: number | undefined;
   readonly endMs?: number | undefined;
+  /** They are among these. The time tells a letter from a later one of the same message. @internal */
+  readonly letters?: readonly LetterIdentity[] | undefined;
 }
+
+/** What stays the same when a letter is appended again. */
+export type LetterIdentity = Pick<DeadLetter, 'messageId' | 'deadSinceMs'>;
+
+export const identityOf = ({ messageId, deadSinceMs }: LetterIdentity): string => `${deadSinceMs} ${messageId}`;
 
 export function deadLetterOf(message: Delivery): DeadLetter {
   const sinceMs = Number(message.properties.get(DEAD_SINCE));
   return { ...message, deadSinceMs: sinceMs > 0 ? Math.min(sinceMs, message.storeTimestamp) : message.storeTimestamp };
 }
 
-export const hasCondition = ({ ids, key, reason, beginMs, endMs }: DeadLetterSelection): boolean =>
-  (ids ?? key ?? reason ?? beginMs ?? endMs) !== undefined;
+export const hasCondition = ({ ids, letters, key, reason, beginMs, endMs }: DeadLetterSelection): boolean =>
+  (ids ?? letters ?? key ?? reason ?? beginMs ?? endMs) !== undefined;
 
 /** @throws ClientError BAD_OPTION, also for an empty text, which an unset variable would turn into "all" */
 export function matcherOf(selection: DeadLetterSelection): (letter: DeadLetter) => boolean {
@@ -45,10 +52,29 @@ export function matcherOf(selection: DeadLetterSelection): (letter: DeadLetter) 
   check('period', isPeriod, 'a beginning that is not after the end, in epoch ms', [beginMs, endMs]);
 
   const wanted = ids && new Set(ids.flatMap((id) => [id, id.toUpperCase()]));
+  const seen = selection.letters && new Set(selection.letters.map(identityOf));
   return ({ messageId, keys, properties, failureReason, deadSinceMs }) =>
     (wanted === undefined || wanted.has(messageId)) &&
+    (seen === undefined || seen.has(identityOf({ messageId, deadSinceMs }))) &&
     (key === undefined || keys.includes(key) || properties.get('__SHARDINGKEY') === key) &&
     (reason === undefined || failureReason?.includes(reason) === true) &&
     deadSinceMs >= beginMs &&
     deadSinceMs <= endMs;
+}
+
+/** The ids of a selection that no letter has had so far. */
+export class UnmatchedIds {
+  private readonly byUpperCase: Map<string, string>;
+
+  constructor(ids: readonly string[] = []) {
+    this.byUpperCase = new Map(ids.map((id) => [id.toUpperCase(), id]));
+  }
+
+  get left(): string[] {
+    return [...this.byUpperCase.values()];
+  }
+
+  found({ messageId }: DeadLetter): void {
+    this.byUpperCase.delete(messageId.toUpperCase());
+  }
 }

@@ -50,10 +50,13 @@ it.each([
   [{ body: 'a', encoding: 'gbk' }, /encoding/],
   [{ body: 'a', isTruncated: true }, /a whole body/],
   [{ body: 'a', keys: ['a b'] }, /without spaces/],
-  [{ body: 'a', orderkey: 'ann' }, /the field orderKey/],
-  [{ body: 'a', Tags: 'new' }, /the field tags/],
-  [{ body: 'a', message_group: 'ann' }, /the field orderKey/],
-  [{ body: 'a', keys: 'k' }, /keys: expected a list/],
+  [{ body: 'a', orderkey: 'ann' }, /no field "orderkey".*orderKey/],
+  [{ body: 'a', Topic: 'refunds' }, /no field "Topic"/],
+  [{ body: 'a', userProperties: {} }, /no field "userProperties"/],
+  [{ body: 'a', bodyEncoding: 'base64' }, /no field "bodyEncoding"/],
+  [{ body: 'a', value: 1 }, /either a body or a value/],
+  [{ body: 'a', delayMs: '1h' }, /delayMs: expected milliseconds/],
+  [{ body: 'a', properties: { DELAY: '3' } }, /a delay in the field delayMs/],
   [{ body: 'a', properties: { cents: 5 } }, /properties: expected/],
 ])('refuses %j', (json, problem) => {
   expect(() => parse(json)).toThrow(problem);
@@ -61,4 +64,19 @@ it.each([
 
 it('says how to convert a JSON array', () => {
   expect(() => parseMessageLine('[')).toThrow('jq -c');
+});
+
+it('takes the fields of a send', () => {
+  const fields = { keys: 'k', liteTopic: 'chat', delayMs: 5, deliverAtMs: 6, delayLevel: 7 };
+  expect(parse({ value: { id: 1 }, unused: null, ...fields })).toMatchObject({
+    body: Buffer.from('{"id":1}'),
+    ...fields,
+  });
+});
+
+it.each([
+  ['nested', '['.repeat(200) + ']'.repeat(200)],
+  ['wide', `[${'[],'.repeat(300_000)}1]`],
+])('refuses a %s value before it parses it', (_, value) => {
+  expect(() => parseMessageLine(`{"value":${value}}`)).toThrow('at most 128 levels and 500000 values');
 });

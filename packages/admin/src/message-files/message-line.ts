@@ -1,8 +1,10 @@
 /** The format of all exports of messages: one JSON object per line. docs/operations/message-files.md describes it. */
-import type { Delivery } from '@batonmq/client/internals';
+import { areForwarded, isDelayed, type Delivery } from '@batonmq/client/internals';
 import { ClientError } from '@batonmq/cluster-client';
 import { textOf } from '@batonmq/host';
 import { DLQ_PREFIX, SCHEDULE_TOPIC, TIMER_TOPIC } from '@batonmq/message';
+import { MAX_DEPTH, hasManyValues, isTooDeep } from '@batonmq/remoting/internals';
+import { checkFieldNames } from './line-fields';
 
 /** What an import needs of a line. */
 export interface MessageLine {
@@ -10,7 +12,7 @@ export interface MessageLine {
   readonly topic: string | undefined;
   readonly messageId: string | undefined;
   readonly body: Buffer;
-  readonly keys: readonly string[] | undefined;
+  readonly keys: string | readonly string[] | undefined;
   readonly tags: string | undefined;
   readonly orderKey: string | undefined;
   readonly properties: Readonly<Record<string, string>>;
@@ -19,23 +21,16 @@ export interface MessageLine {
   readonly sysFlag: number;
   readonly brokerName: string | undefined;
   readonly queueId: number | undefined;
-  /** Of a delayed message that had not entered its topic. */
+  readonly liteTopic: string | undefined;
+  readonly delayMs: number | undefined;
+  /** Also of an exported delayed message that had not entered its topic. */
   readonly deliverAtMs: number | undefined;
   readonly delayLevel: number | undefined;
 }
 
 const ORDER_KEY = '__SHARDINGKEY';
-/** Our fields by other names, in lower case and without separators. Ignoring one would lose a key or the order. */
-const MEANT_FIELDS = new Map([
-  ['key', 'keys'],
-  ['keys', 'keys'],
-  ['orderkey', 'orderKey'],
-  ['messagegroup', 'orderKey'],
-  ['tag', 'tags'],
-  ['tags', 'tags'],
-  ['headers', 'properties'],
-  ['properties', 'properties'],
-]);
+/** Each takes up to some hundred bytes of heap. No message of an export has a tenth as many. */
+const MAX_VALUES = 500_000;
 const LONE_SURROGATE = /\p{Surrogate}/u;
 /** A byte order mark is part of a body. */
 const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
@@ -70,8 +65,10 @@ type Json = Readonly<Record<string, unknown>>;
 const isObject = (value: unknown): value is Json =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 const isText = (value: unknown): value is string => typeof value === 'string';
-const isKeys = (value: unknown): value is string[] =>
-  Array.isArray(value) && value.every((key) => isText(key) && !key.includes(' '));
+const isKey = (value: unknown): value is string => isText(value) && !value.includes(' ');
+const isKeys = (value: unknown): value is string | string[] =>
+  Array.isArray(value) ? value.every(isKey) : isKey(value);
+const isTime = (value: unknown): value is number => typeof value === 'number' && value >= 0;
 const isInt32 = (value: unknown): value is number => typeof value === 'number' && (value | 0) === value;
 const isQueueId = (value: unknown): value is number => isInt32(value) && value >= 0;
 const isTextTable = (value: unknown): value is Record<string, string> =>
@@ -89,16 +86,23 @@ function field<T>(json: Json, name: string, isValid: (value: unknown) => value i
   throw invalid(`${name}: `, expected, value);
 }
 
-/** Reads a line of any export of any release, and ignores most unknown fields. @throws ClientError INVALID_PAYLOAD */
+/** Reads a line of any export of any release, or with the fields of a send. @throws ClientError INVALID_PAYLOAD */
 export function parseMessageLine(line: string): MessageLine {
   const json = parseObject(line);
   checkFieldNames(json);
   const properties = field(json, 'properties', isTextTable, 'an object with texts as values') ?? {};
+  const isExported = 'storeTimestamp' in json || areForwarded(properties);
+  // An import leaves these out, because in an export they belong to a delay that is over.
+  if (!isExported && isDelayed({ topic: '', body: '', properties })) {
+    throw invalid('properties: ', 'a delay in the field delayMs, deliverAtMs or delayLevel', properties);
+  }
+
   const storedIn = field(json, 'topic', isText, 'a text');
   const queueId = field(json, 'queueId', isQueueId, 'a whole number');
   // A record that recalls a timer message has the same destination, but is no message.
   const isTimer = storedIn === TIMER_TOPIC && properties['TIMER_DEL_UNIQKEY'] === undefined;
   const isScheduled = storedIn === SCHEDULE_TOPIC;
+  const timerMs = (isTimer && Number(properties['TIMER_OUT_MS'])) || undefined;
   let topic = storedIn;
   if (isTimer || isScheduled) topic = properties['REAL_TOPIC'] ?? storedIn;
   else if (storedIn?.startsWith(DLQ_PREFIX) === true) topic = properties['RETRY_TOPIC'] ?? storedIn;
@@ -107,7 +111,7 @@ export function parseMessageLine(line: string): MessageLine {
     topic,
     messageId: field(json, 'messageId', isText, 'a text') || properties['UNIQ_KEY'],
     body: bodyOf(json),
-    keys: field(json, 'keys', isKeys, 'a list of texts without spaces'),
+    keys: field(json, 'keys', isKeys, 'a text or a list of texts, without spaces'),
     tags: field(json, 'tags', isText, 'a text'),
     orderKey: field(json, 'orderKey', isText, 'a text') ?? properties[ORDER_KEY],
     properties,
@@ -115,34 +119,42 @@ export function parseMessageLine(line: string): MessageLine {
     sysFlag: field(json, 'sysFlag', isInt32, 'a whole number') ?? 0,
     brokerName: field(json, 'brokerName', isText, 'a text'),
     queueId,
-    deliverAtMs: (isTimer && Number(properties['TIMER_OUT_MS'])) || undefined,
-    delayLevel: isScheduled ? (queueId ?? 0) + 1 : undefined,
+    liteTopic: field(json, 'liteTopic', isText, 'a text'),
+    delayMs: field(json, 'delayMs', isTime, 'milliseconds'),
+    deliverAtMs: field(json, 'deliverAtMs', isTime, 'milliseconds since 1970') ?? timerMs,
+    delayLevel:
+      field(json, 'delayLevel', isQueueId, 'a whole number') ?? (isScheduled ? (queueId ?? 0) + 1 : undefined),
   };
 }
 
-function checkFieldNames(json: Json): void {
-  for (const name in json) {
-    const meant = MEANT_FIELDS.get(name.toLowerCase().replace(/[-_]/, '')) ?? name;
-    if (meant !== name && json[name] !== null) throw invalid('', `the field ${meant}`, name);
-  }
-}
-
 function parseObject(line: string): Json {
+  // These are checked first, because parsing such a line could exhaust the heap. The option --json prints an array.
+  if (line.startsWith('[')) {
+    const hint = "convert a JSON array with jq -c '.[]'";
+    throw new ClientError('INVALID_PAYLOAD', 'expected one JSON object on each line, found an array', { hint });
+  }
+  if (isTooDeep(line) || hasManyValues(line, MAX_VALUES)) {
+    const problem = `expected at most ${MAX_DEPTH} levels and ${MAX_VALUES} values of JSON, found more`;
+    throw new ClientError('INVALID_PAYLOAD', problem, { hint: 'write a large value as text in body' });
+  }
+
   let json: unknown;
   try {
     json = JSON.parse(line);
   } catch (cause) {
     const problem = `expected one whole JSON object on the line: ${textOf(cause)}`;
-    // The option --json prints an array.
-    const advice = line.startsWith('[') ? { hint: "convert a JSON array with jq -c '.[]'" } : {};
-    throw new ClientError('INVALID_PAYLOAD', problem, { cause, ...advice });
+    throw new ClientError('INVALID_PAYLOAD', problem, { cause });
   }
   if (isObject(json)) return json;
   throw invalid('', 'one JSON object on each line', json);
 }
 
 function bodyOf(json: Json): Buffer {
-  const { body, bodyHex, encoding, isTruncated } = json;
+  const { body, bodyHex, value, encoding, isTruncated } = json;
+  if (value !== undefined) {
+    if ((body ?? bodyHex ?? encoding ?? undefined) === undefined) return Buffer.from(JSON.stringify(value));
+    if (value !== null) throw invalid('', 'either a body or a value', { value });
+  }
   if (isTruncated === true) throw invalid('', 'a whole body', { isTruncated });
   if (isText(bodyHex) && !isText(body)) return decoded('bodyHex', bodyHex, 'hex');
   if (!isText(body) || isText(bodyHex)) throw invalid('body: ', 'a text in either body or bodyHex', body);

@@ -1,4 +1,5 @@
 import {
+  isDelayed,
   COMPRESSION_BITS,
   COMPRESS_FROM_BYTES,
   Sender,
@@ -8,7 +9,8 @@ import {
   propertiesOf,
   sendRequest,
   withoutDeliveryState,
-  writableQueueOfKey,
+  checkBodySize,
+  validateMessage,
   type Session,
 } from '@batonmq/client/internals';
 import {
@@ -25,6 +27,7 @@ import { Requests, TOOLS_GROUP } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { mapLimited } from '../concurrency';
 import type { MessageLine } from './message-line';
+import { GRPC_PRODUCER_MARK, queueOfOrderKey } from '../queue-of-key';
 
 /** A line that is ready to be sent. */
 export interface ImportedMessage {
@@ -82,18 +85,20 @@ export class TopicImporter {
     return new TopicImporter(session, topic, route);
   }
 
-  /** @throws ClientError BAD_OPTION if no broker could store the message */
+  /** @throws ClientError BAD_OPTION if a producer would refuse the message */
   prepare(line: MessageLine, lineNumber: number): ImportedMessage {
     const { topic, session } = this;
-    const { body, keys, tags, orderKey, flag, delayLevel } = line;
+    const { body, keys, tags, orderKey, liteTopic, flag, delayMs, delayLevel } = line;
     const deliverAtMs = (line.deliverAtMs ?? 0) > session.host.clock.wallMs() ? line.deliverAtMs : undefined;
     const own = withoutDeliveryState(line.properties);
-    const properties = propertiesOf(
-      { topic, body, keys, tags, orderKey, deliverAtMs, delayLevel, properties: own },
-      { UNIQ_KEY: line.messageId ?? this.ids.next(), WAIT: 'true' },
-    );
+    const message = { topic, body, keys, tags, orderKey, liteTopic, delayMs, deliverAtMs, delayLevel, properties: own };
+    validateMessage(message);
+    checkBodySize(body);
+    const properties = propertiesOf(message, { UNIQ_KEY: line.messageId ?? this.ids.next(), WAIT: 'true' });
+
     const sysFlag = line.sysFlag & 1 ? line.sysFlag & COMPRESSION_BITS : 0;
-    const isRouted = (deliverAtMs ?? delayLevel ?? own[PROPERTY.liteTopic] ?? own[PROPERTY.lmqNames]) !== undefined;
+    const isRouted =
+      isDelayed(message) || (liteTopic ?? own[PROPERTY.liteTopic] ?? own[PROPERTY.lmqNames]) !== undefined;
     const isAlone = isRouted || PROPERTY.priority in own || (flag | sysFlag) !== 0 || body.length > MAX_BATCHED_BYTES;
     return { lineNumber, queue: this.queueOf(line, lineNumber), body, properties, flag, sysFlag, isAlone };
   }
@@ -109,14 +114,15 @@ export class TopicImporter {
    * The queue that a producer would select for the key. Other messages of one source queue stay together, because a
    * Java producer's selector leaves no key.
    */
-  private queueOf({ orderKey, properties, brokerName = '', queueId }: MessageLine, lineNumber: number): WritableQueue {
+  private queueOf(line: MessageLine, lineNumber: number): WritableQueue {
+    const { orderKey, properties, brokerName = '', queueId } = line;
     const { route } = this;
-    const liteTopic = properties[PROPERTY.liteTopic];
+    const liteTopic = line.liteTopic ?? properties[PROPERTY.liteTopic];
     const queues = writableQueues(route);
     const first = this.firstQueues.get(brokerName) ?? Math.abs(javaHash(brokerName));
     let queue = queues[(first + (queueId ?? lineNumber)) % queues.length];
     if (liteTopic !== undefined) queue = queueOfHash(route, liteTopic);
-    else if (orderKey !== undefined) queue = writableQueueOfKey(route, orderKey);
+    else if (orderKey !== undefined) queue = queueOfOrderKey(route, orderKey, GRPC_PRODUCER_MARK in properties);
     if (queue !== undefined) return queue;
     throw new ClientError('BAD_OPTION', `the topic ${this.topic} has no writable queue`);
   }

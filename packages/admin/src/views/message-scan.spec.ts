@@ -51,19 +51,3 @@ it('stops reading when it is cancelled', async () => {
   await expect(scan(ALWAYS, undefined, controller.signal)).rejects.toThrow(/aborted/);
   expect(reads).toBe(5);
 });
-
-it('does not report a queue as searched when the broker withholds messages', async () => {
-  const queues = [{ topic: 't', brokerName: 'a', queueId: 0 }];
-  const scan = (offsets: number[]) => {
-    const messages = {
-      offsetAt: async (_: unknown, ms: number) => Math.min(ms, 4),
-      *read(_: unknown, from: number, to = Infinity) {
-        for (const queueOffset of offsets) if (queueOffset >= from && queueOffset < to) yield { queueOffset, body: '' };
-      },
-    };
-    return scanQueues(messages as never, queues, ALWAYS, { max: 50 });
-  };
-  expect(await scan([0, 1])).toMatchObject({ progress: 0.5, next: { offset: 2 } });
-  await expect(scan([])).rejects.toThrow('no message at offset 0');
-  expect(await scan([0, 7])).toMatchObject({ progress: 1, next: undefined });
-});

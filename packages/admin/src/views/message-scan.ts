@@ -1,5 +1,4 @@
 import type { Delivery, MessageQueue } from '@batonmq/client/internals';
-import { ClientError } from '@batonmq/cluster-client';
 import type { MessageAdmin } from '../messages';
 
 /** A message matches if it was stored in `[beginMs, endMs]` and meets every given condition. Case matters. */
@@ -96,19 +95,6 @@ export async function scanQueues(
       offset = message.queueOffset + 1;
       if (isFull() && offset < end) return stopAt((offset - first) / (end - first), offset);
     }
-    if (offset >= end) continue;
-
-    // A read ends early at a gap of a compacted queue, but also when the user's read quota is used up. Only a message
-    // beyond the end proves that nothing was left out.
-    signal?.throwIfAborted();
-    const { value: following } = await messages.read(queue, offset).next();
-    if (following && following.queueOffset >= end) continue;
-    if (following || scanned > 0) return stopAt((offset - first) / (end - first), offset);
-    throw new ClientError(
-      'REQUEST_FAILED',
-      `${queue.brokerName} returned no message at offset ${offset} of queue ${queue.queueId}`,
-      { hint: 'the read quota may be used up; continue the search later' },
-    );
   }
 
   return { items, scanned, progress: 1, next: undefined };

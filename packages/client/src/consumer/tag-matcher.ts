@@ -8,7 +8,9 @@ import { propertyIn, type Buffered } from '../message/buffered';
 export function tagMatcher({
   expressionType,
   subString,
-}: SubscriptionData): ((message: Pick<Buffered, 'properties'>) => boolean) | undefined {
+}: Pick<SubscriptionData, 'expressionType' | 'subString'>):
+  | ((message: Pick<Buffered, 'properties'>) => boolean)
+  | undefined {
   if (expressionType !== 'TAG' || ['', '*'].includes(subString.trim())) return undefined;
   const tags = new Set<string | undefined>(subString.split('||').map((tag) => tag.trim()));
   return (message) => tags.has(propertyIn(message, 'TAGS'));

@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { PROPERTY, encodeProperties } from '@batonmq/message';
+import { MAX_DECOMPRESSED_BYTES, PROPERTY, encodeProperties } from '@batonmq/message';
 import { ClientError } from '../errors';
 
 /** A message to send. Set either `body` or `value`, and at most one of `delayMs`, `deliverAtMs` and `delayLevel`. */
@@ -62,6 +62,13 @@ const MAX_PROPERTY_BYTES = 32_767;
 export function bytesOf(body: Uint8Array | string): Buffer {
   if (typeof body === 'string') return Buffer.from(body, 'utf8');
   return Buffer.isBuffer(body) ? body : Buffer.from(body.buffer, body.byteOffset, body.byteLength);
+}
+
+/** A broker checks only the compressed size. @throws ClientError BAD_OPTION */
+export function checkBodySize({ length }: Buffer): void {
+  if (length <= MAX_DECOMPRESSED_BYTES) return;
+  const text = `the body has ${length} bytes, but consumers decompress at most ${MAX_DECOMPRESSED_BYTES}`;
+  throw new ClientError('BAD_OPTION', text, { hint: 'store the content elsewhere, and send a reference' });
 }
 
 const DELAY_PROPERTIES = ['DELAY', 'TIMER_DELAY_SEC', 'TIMER_DELAY_MS', 'TIMER_DELIVER_MS'];

@@ -6,7 +6,14 @@ import { LRUCache } from '@batonmq/host/lru-cache';
 import { ClientError } from '../errors';
 import { encodeValue } from '../message/json';
 import { areForwarded, withoutDeliveryState } from '../message/forwarded-properties';
-import { COMPRESS_FROM_BYTES, bytesOf, encodeBody, propertiesOf, type Message } from '../message/message';
+import {
+  checkBodySize,
+  COMPRESS_FROM_BYTES,
+  bytesOf,
+  encodeBody,
+  propertiesOf,
+  type Message,
+} from '../message/message';
 import { sendRequest, type EncodedMessage } from '../message/send-request';
 import { UniqueIds } from '../message/unique-ids';
 import { validateMessage } from '../message/validate-message';
@@ -73,11 +80,7 @@ export class Publisher {
     }
     const messageId = this.ids.next();
     const body = message.body === undefined ? encodeValue(message.value) : bytesOf(message.body);
-    if (body.length > MAX_DECOMPRESSED_BYTES) {
-      // A broker checks only the compressed size.
-      const text = `the body has ${body.length} bytes, but consumers decompress at most ${MAX_DECOMPRESSED_BYTES}`;
-      throw new ClientError('BAD_OPTION', text, { hint: 'store the content elsewhere, and send a reference' });
-    }
+    checkBodySize(body);
     return {
       message,
       messageId,

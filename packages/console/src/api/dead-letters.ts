@@ -1,5 +1,5 @@
-import type { Admin, DeadLetterSelection } from '@batonmq/admin';
-import { formatMessageLine, hasCondition } from '@batonmq/admin/internals';
+import type { Admin, DeadLetter, DeadLetterSelection, HandlingOptions } from '@batonmq/admin';
+import { identityOf, unreadGroups, formatMessageLine, hasCondition } from '@batonmq/admin/internals';
 import { codeOf, textOf } from '@batonmq/host';
 import { DLQ_PREFIX } from '@batonmq/message';
 import * as v from 'valibot';
@@ -10,8 +10,6 @@ import { rowOf, type MessageRow } from './message-view';
 import { pageInput, pageNames, pageOf } from './paging';
 
 const MAX_LISTED = 100;
-/** Keeps a request shorter than the timeouts of browsers and proxies. */
-const MAX_HANDLED = 10_000;
 const selected = {
   group: name,
   id: v.optional(pasted),
@@ -21,7 +19,16 @@ const selected = {
   endMs: v.optional(count),
 };
 const ofSelected = v.strictObject(selected);
-const handled = { ...selected, max: v.pipe(count, v.minValue(1), v.maxValue(MAX_HANDLED)) };
+/** An action names the letters that the user has seen, so that it can touch no other, even if it is repeated. */
+const handled = {
+  group: name,
+  letters: v.pipe(
+    v.array(v.strictObject({ messageId: v.pipe(v.string(), v.maxLength(32_767)), deadSinceMs: count })),
+    v.minLength(1),
+    v.maxLength(MAX_LISTED),
+  ),
+};
+type Handled = v.InferOutput<v.StrictObjectSchema<typeof handled, undefined>>;
 /** The groups that are being worked on, for all users. A second request would wait for longer than its browser. */
 const busyGroups = new Set<string>();
 
@@ -87,7 +94,7 @@ export const deadLetterQueries = {
     }
     if (found === 0 && except.length === 0) await checkIsKnown(workspace, group);
     const total = isSelective ? found : await admin.deadLetters.count(group, { except });
-    return { items, total, unreachable: except, maxHandled: MAX_HANDLED };
+    return { items, total, unreachable: except };
   }),
 };
 
@@ -96,22 +103,40 @@ function explainNoReceiver(error: unknown): never {
   throw isRefused ? refusal('no-receiver', { problem: textOf(error) }, error) : error;
 }
 
+/** @throws ConsoleError NOT_FOUND, after the others are handled, if a letter is no longer waiting */
+async function handle(
+  admin: Admin,
+  { group, letters }: Handled,
+  work: (options: HandlingOptions) => Promise<number>,
+): Promise<number> {
+  const left = new Map(letters.map((letter) => [identityOf(letter), letter.messageId]));
+  const onProgress = (_: number, step: readonly DeadLetter[]): void => {
+    for (const letter of step) left.delete(identityOf(letter));
+  };
+  const done = await exclusively(admin, group, () => work({ letters, max: letters.length, onProgress }));
+  if (left.size > 0) throw refusal('letters-gone', { count: done, ids: [...left.values()].join(', ') });
+  return done;
+}
+
 export const deadLetterActions = {
   redrive: endpoint(v.strictObject({ ...handled, topic: v.optional(name) }), async ({ admin }, input) => {
-    const { group, max, topic } = input;
-    const redrive = (): Promise<number> => admin.deadLetters.redrive(group, { ...selectionOf(input), max, topic });
-    return { redriven: await exclusively(admin, group, redrive).catch(explainNoReceiver) };
+    const { group, topic } = input;
+    const redriving = handle(admin, input, (options) => admin.deadLetters.redrive(group, { ...options, topic }));
+    return { redriven: await redriving.catch(explainNoReceiver) };
   }),
 
-  discardDeadLetters: endpoint(v.strictObject(handled), async ({ admin }, input) => {
-    const { group, max } = input;
-    const discard = (): Promise<number> => admin.deadLetters.discard(group, { ...selectionOf(input), max, all: true });
-    return { discarded: await exclusively(admin, group, discard) };
-  }),
+  discardDeadLetters: endpoint(v.strictObject(handled), async ({ admin }, input) => ({
+    discarded: await handle(admin, input, (options) => admin.deadLetters.discard(input.group, options)),
+  })),
 };
 
 /** One line of JSON for each selected dead letter, with its whole body. `mqadmin importMessages` reads them. */
 export const exportDeadLetters = endpoint(ofSelected, async ({ admin }, input) => {
+  // A download cannot say that it is incomplete.
+  const { missed, problem } = await unreadGroups(admin, DLQ_PREFIX + input.group);
+  if (missed.length > 0) throw refusal('no-response', { names: missed.join(', ') });
+  if (problem !== undefined) throw refusal('unknown-groups', { problem });
+
   const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
   return {
     fileName: `dead-letters-${input.group.replace(/[^\w-]/g, '_')}-${time}.ndjson`,

@@ -30,6 +30,8 @@ export const chineseRefusals: Record<RefusalName, string> = {
   'no-receiver': '没有在线的消费者能收到下一条死信。请启动一个消费者并稍等几秒，或填写要发布到的主题。原文：{problem}',
   'redrive-record': '{name} 的位点记录着哪些死信已被重新投递或丢弃',
   'letters-busy': '{name} 的死信正在重新投递或丢弃',
+  'letters-gone': '已处理 {count} 条，但没有找到 ID 为 {ids} 的待处理死信',
+  'unknown-groups': 'Controller 无法说明是否缺少副本组（可用 mqadmin 从运行中的副本组导出）。原文：{problem}',
   'own-user': '此请求由 {name} 签名，变更到一半它就会失去权限（请使用 mqadmin updateUser，或改用另一个 Super 用户）',
   'blank-password': '密码不能只包含空白字符',
   'bad-user-name': '用户名不能是 *，也不能以空白字符开头或结尾：“{name}”',

@@ -431,15 +431,14 @@ export const chinese = {
   Redrive: '重新投递',
   'Redrive the dead letters of {name}': '重新投递 {name} 的死信',
   'Redrive the letter {id}': '重新投递死信 {id}',
-  'Delivers the selected messages again, in the order of the list.': '按列表顺序重新投递选中的消息。',
+  'Delivers the listed messages again: {count}.': '重新投递列出的 {count} 条消息。',
   'Last error contains': '最后一次错误包含',
   Discard: '丢弃',
   'Discard the dead letters of {name}': '丢弃 {name} 的死信',
   'Discard the letter {id}': '丢弃死信 {id}',
-  'Gives the selected messages up, in the order of the list. The group never gets them.':
-    '按列表顺序丢弃选中的消息，该组不会再收到它们。',
+  'Gives the listed messages up: {count}. The group never gets them.':
+    '丢弃列出的 {count} 条消息，该组不会再收到它们。',
   'Messages discarded: {count}': '已丢弃 {count} 条消息',
-  'Number of messages': '消息数量',
   'Publish to topic': '发布到主题',
   'If empty, only this group gets them. Ordered gRPC consumers need a topic, whose groups all get them.':
     '留空则只投递给该组。顺序消费的 gRPC 消费者需要指定主题，该主题的所有消费者组都会收到。',

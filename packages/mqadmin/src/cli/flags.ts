@@ -7,7 +7,7 @@ export interface Flag<T> {
   readonly definition: string;
   readonly description: string;
   readonly required: boolean;
-  /** Whether the values of a repeated option are joined with commas. Otherwise the last one applies. */
+  /** Whether the values of a repeated option are joined with commas. Otherwise a second value is refused. */
   readonly isList?: boolean;
   /** @param text true for a flag without a value */
   read(text: string | true | undefined): T;

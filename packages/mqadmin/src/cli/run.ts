@@ -1,5 +1,5 @@
 import { Command, CommanderError, Option } from 'commander';
-import { Admin } from '@batonmq/admin';
+import { ClientError, Admin } from '@batonmq/admin';
 import { codeOf, textOf } from '@batonmq/host';
 import { printable } from '../output/printable';
 import { ProgressLine } from '../output/progress-line';
@@ -8,6 +8,7 @@ import { accessOf, environmentOf, type Access, type AccessFlags } from '@batonmq
 import { confirm } from './confirmation';
 import { ExitCode, exitCodeOf } from './exit-code';
 import type { Flag, Flags } from './flags';
+import { isRepeatable } from './queries';
 import type { Context, Subcommand } from './subcommand';
 
 /** Receives standard output and standard error. The text includes its newlines. */
@@ -48,13 +49,14 @@ export async function run(
       argv.map((word) => TWO_LETTERS[word] ?? word),
       { from: 'user' },
     );
-    if (!takesArguments(command)) ignoreStrayWords(program, streams);
+    if (!takesArguments(command)) ignoreStrayWords(program, command, streams);
   } catch (error) {
     return error instanceof CommanderError && error.exitCode === 0 ? ExitCode.DONE : ExitCode.USAGE;
   }
   const common = program.opts<CommonOptions>();
   try {
     const options = valuesOf(command.flags, program.opts<Record<string, string | true | undefined>>(), program.args);
+    checkWatch(name, options, common);
     return await repeat(command, options, common, streams);
   } catch (error) {
     const isDryRun = codeOf(error) === 'DRY_RUN';
@@ -63,6 +65,17 @@ export async function run(
     else streams.error(`mqadmin: ${printable(textOf(error))}\n`);
     return isDryRun ? ExitCode.DONE : exitCodeOf(error);
   }
+}
+
+/** @throws ClientError BAD_OPTION */
+function checkWatch(name: string, options: Record<string, unknown>, { watch }: CommonOptions): void {
+  if (watch === undefined) return;
+  if (watch !== true && !(Number(watch) >= 0)) {
+    throw new ClientError('BAD_OPTION', `--watch: expected seconds, found ${JSON.stringify(watch)}`);
+  }
+  if (options['interval'] !== undefined) throw new ClientError('BAD_OPTION', 'expected either --watch or --interval');
+  if (isRepeatable(name, options)) return;
+  throw new ClientError('BAD_OPTION', `--watch would repeat the change that ${name} makes`, { hint: 'leave it out' });
 }
 
 /** Runs the command once, or until interrupted if an interval is set. */
@@ -171,7 +184,18 @@ function parserOf(name: string, description: string, command: Subcommand, stream
   if (command.destructive === true) {
     program.option('--dry-run', 'only print what would be done').option('-y, --yes', 'skip the confirmation');
   }
+  const lists = Object.values(command.flags).flatMap(({ isList, definition }) => (isList ? definition : []));
+  for (const option of program.options) if (!lists.includes(option.flags)) refuseSecondValue(program, option);
   return program;
+}
+
+/** Only the last value would apply, and so a repeated condition would widen a selection. */
+function refuseSecondValue(program: Command, option: Option): void {
+  const values = new Set<unknown>();
+  program.on(`option:${option.name()}`, (value: unknown) => {
+    values.add(value);
+    if (values.size > 1) program.error(`error: option '${option.flags}' takes one value, but is repeated with another`);
+  });
 }
 
 function optionOf({ definition, description, required, isList }: Flag<unknown>): Option {
@@ -186,12 +210,14 @@ const takesArguments = ({ flags }: Subcommand): boolean =>
  * RocketMQ's tool ignores words that belong to no option, and published scripts contain some.
  * @throws CommanderError
  */
-function ignoreStrayWords(program: Command, streams: Streams): void {
+function ignoreStrayWords(program: Command, { destructive }: Subcommand, streams: Streams): void {
   for (const word of program.args) {
     // Ignoring the last word of `--unclean false` would do the opposite of what was asked.
     if (word.toLowerCase() === 'false') {
       program.error('error: "false" belongs to no option; to turn a switch off, leave it out');
     }
+    // Ignoring the last word of `-r card declined` would discard more than was asked.
+    if (destructive) program.error(`error: "${printable(word)}" belongs to no option; quote a value that has spaces`);
     streams.error(`mqadmin: the argument ${word} is ignored\n`);
   }
 }

@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import { ResponseCode, responseCodeOf } from '@batonmq/admin/internals';
 import { textOf } from '@batonmq/host';
 import { absent } from '../cli/absence';
@@ -7,6 +6,7 @@ import { readFile } from '../cli/read-file';
 import { subcommand, type Context } from '../cli/subcommand';
 import { done } from '../output/view';
 import { areIntended, controllers } from './groups';
+import { overwriteFlag, writeOutputFile } from '../export/output-file';
 
 const peerId = requiredText('-i, --peerId <id>', 'controllerDLegerSelfId of the controller');
 
@@ -48,10 +48,10 @@ export const removeControllerPeer = subcommand({
 const file = requiredText('-f, --file <file>', 'a JSON file');
 
 export const saveControllerState = subcommand({
-  flags: { controllerAddress: controllers, file },
-  async run({ admin }, { file: path }) {
+  flags: { controllerAddress: controllers, file, overwrite: overwriteFlag },
+  async run({ admin }, { file: path, overwrite }) {
     const state = await admin.controllers.saveState();
-    writeFileSync(path, state);
+    writeOutputFile(path, state, overwrite);
     return done([`saved ${state.length} characters to ${path}`], { file: path });
   },
 });

@@ -1,5 +1,5 @@
 import { ClientError, type DeadLetter, type HandlingOptions } from '@batonmq/admin';
-import { hasCondition } from '@batonmq/admin/internals';
+import { UnmatchedIds, hasCondition } from '@batonmq/admin/internals';
 import type { ChangeView } from '../cli/absence';
 import { clusterChange } from '../cli/cluster-change';
 import { flag, text } from '../cli/flags';
@@ -12,8 +12,10 @@ import { done, type StreamedView } from '../output/view';
 import {
   clustersOfGroup,
   lettersView,
+  readMatching,
   readSelected,
   requireGroup,
+  requireMatched,
   selectionFlags,
   selectionOf,
   type Selected,
@@ -60,7 +62,8 @@ export const discardDeadLetters = clusterChange({
       file === undefined ? undefined : (letters: readonly DeadLetter[]): Promise<void> => appendDurably(file, letters);
     let max = 0;
     let endMs = 0;
-    for await (const { deadSinceMs } of readSelected(admin, options)) {
+    // Like a redrive, it handles the ids that match, so that it can be repeated after an interruption.
+    for await (const { deadSinceMs } of readMatching(admin, options)) {
       max++;
       endMs = Math.max(endMs, deadSinceMs);
       context.progress.show(() => `${max} dead letters selected`);
@@ -88,7 +91,9 @@ async function handle(
   const { group, max } = options;
   let handled = 0;
   const summary = (): string => `${verb} ${counted(handled, 'dead letter')} of the group ${group}`;
-  const onProgress = (count: number): void => {
+  const unmatched = new UnmatchedIds(options.ids);
+  const onProgress = (count: number, letters: readonly DeadLetter[]): void => {
+    for (const letter of letters) unmatched.found(letter);
     handled = count;
     progress.show(summary);
   };
@@ -103,5 +108,10 @@ async function handle(
   const remaining = await admin.deadLetters.count(group);
   const where = missed.length > 0 ? ' on the running brokers' : '';
   const line = `${summary()}; ${remaining} remain${where}`;
+  try {
+    if (handled !== max) requireMatched(group, unmatched);
+  } catch (error) {
+    throw withAdvice(error, line);
+  }
   return { ...done([line], { done: [line], handled, remaining }), isAboutAllGroups: true };
 }

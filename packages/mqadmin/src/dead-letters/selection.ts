@@ -1,7 +1,5 @@
 import { ClientError, type Admin, type DeadLetter, type DeadLetterSelection } from '@batonmq/admin';
-import { messageJson } from '@batonmq/admin/internals';
-import { codeOf } from '@batonmq/host';
-import { mayHave } from '../brokers/may-have';
+import { clustersThatMayHave, UnmatchedIds, messageJson } from '@batonmq/admin/internals';
 import { integer, list, requiredText, text, time, type Flag, type ValuesOf } from '../cli/flags';
 import { bodyText } from '../output/message';
 import { streamed, timeText, type StreamedView } from '../output/view';
@@ -35,7 +33,7 @@ export const selectionOf = ({ ids: wanted, key, reason, beginMs, endMs }: Select
 });
 
 /** The selected letters. @throws ClientError NOT_FOUND if there is none, and no such group either */
-export async function* readSelected(admin: Admin, options: Selected): AsyncGenerator<DeadLetter> {
+export async function* readMatching(admin: Admin, options: Selected): AsyncGenerator<DeadLetter> {
   const { group, max = Infinity } = options;
   if (max < 1) throw new ClientError('BAD_OPTION', `--max: expected 1 or more, found ${max}`);
   let count = 0;
@@ -47,6 +45,26 @@ export async function* readSelected(admin: Admin, options: Selected): AsyncGener
   if (count === 0) await requireGroup(admin, group);
 }
 
+/** Like {@link readMatching}, but fails at the end for an id that no letter has. */
+export async function* readSelected(admin: Admin, options: Selected): AsyncGenerator<DeadLetter> {
+  const unmatched = new UnmatchedIds(options.ids);
+  let count = 0;
+  for await (const letter of readMatching(admin, options)) {
+    unmatched.found(letter);
+    count++;
+    yield letter;
+  }
+  if (count !== options.max) requireMatched(options.group, unmatched);
+}
+
+/** A script would take the letter for handled, and it would expire. @throws ClientError NOT_FOUND */
+export function requireMatched(group: string, { left }: UnmatchedIds): void {
+  if (left.length === 0) return;
+  throw new ClientError('NOT_FOUND', `no selected dead letter of ${group} has the id ${left.join(', ')}`, {
+    hint: 'use the ids that listDeadLetters shows',
+  });
+}
+
 /** The letters of a deleted group can outlive it. @throws ClientError NOT_FOUND */
 export async function requireGroup(admin: Admin, group: string): Promise<void> {
   if ((await admin.deadLetters.count(group)) > 0 || (await admin.groups.exists(group))) return;
@@ -54,17 +72,8 @@ export async function requireGroup(admin: Admin, group: string): Promise<void> {
 }
 
 /** The clusters that may have dead letters of a group. */
-export async function clustersOfGroup(admin: Admin, group: string): Promise<string[]> {
-  try {
-    return await admin.topics.clustersOf(`%DLQ%${group}`);
-  } catch (error) {
-    if (codeOf(error) !== 'NO_ROUTE') throw error;
-    // The only dead letters may be on a replica group that is down.
-    const masters = await admin.brokers.masters({});
-    const holders = await mayHave(masters, (address) => admin.groups.findConfig(address, group));
-    return [...new Set(holders.map(({ cluster }) => cluster))];
-  }
-}
+export const clustersOfGroup = (admin: Admin, group: string): Promise<string[]> =>
+  clustersThatMayHave(admin, `%DLQ%${group}`);
 
 /** A line for each letter. @param prefix precedes each line of the text */
 export const lettersView = (letters: AsyncIterable<DeadLetter>, withBody: boolean, prefix = ''): StreamedView =>

@@ -1,19 +1,23 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClientError } from '@batonmq/admin';
-import { flag, requiredText, text } from '../cli/flags';
+import { flag, requiredText, text, type ValuesOf } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { jsonLines, type View } from '../output/view';
+import { overwriteFlag, writeOutputFile } from './output-file';
 
-const folder = text('-f, --filePath <folder>', 'output directory (default: standard output)');
+const outputFlags = {
+  folder: text('-f, --filePath <folder>', 'output directory (default: standard output)'),
+  overwrite: overwriteFlag,
+};
 
 /** Prints by default, unlike RocketMQ's tool, which writes to /tmp/rocketmq/export. */
-function exported(json: unknown, path: string | undefined, name: string): View {
+function exported(json: unknown, { folder: path, overwrite }: ValuesOf<typeof outputFlags>, name: string): View {
   const lines = jsonLines(json);
   if (path === undefined) return { json, lines };
   mkdirSync(path, { recursive: true });
   const file = join(path, name);
-  writeFileSync(file, `${lines.join('\n')}\n`);
+  writeOutputFile(file, `${lines.join('\n')}\n`, overwrite);
   return { json: { file }, lines: [`export ${file} success`] };
 }
 
@@ -21,24 +25,24 @@ export const exportMetadata = subcommand({
   flags: {
     cluster: text('-c, --clusterName <name>', 'a cluster'),
     broker: text('-b, --brokerAddr <address>', 'or one broker'),
-    folder,
+    ...outputFlags,
     onlyTopics: flag('-t, --topic', 'only topics'),
     onlyGroups: flag('-g, --subscriptionGroup', 'only consumer groups'),
     special: flag('-s, --specialTopic', 'with retry and dead letter topics'),
   },
-  async run({ admin }, { cluster, broker, folder: path, onlyTopics, onlyGroups, special }) {
+  async run({ admin }, { cluster, broker, onlyTopics, onlyGroups, special, ...output }) {
     if (cluster === undefined && broker === undefined) {
       throw new ClientError('BAD_OPTION', 'either -b, --brokerAddr or -c, --clusterName is needed');
     }
     const options = { withTopics: !onlyGroups, withGroups: !onlyTopics, withSpecialTopics: special };
     const json = await admin.exportMetadata({ address: broker, cluster }, options);
-    return exported(json, path, 'metadata.json');
+    return exported(json, output, 'metadata.json');
   },
 });
 
 export const exportConfigs = subcommand({
-  flags: { cluster: requiredText('-c, --clusterName <name>', 'a cluster'), folder },
-  async run({ admin }, { cluster, folder: path }) {
+  flags: { cluster: requiredText('-c, --clusterName <name>', 'a cluster'), ...outputFlags },
+  async run({ admin }, { cluster, ...output }) {
     const locations = await admin.brokers.find({ cluster });
     const brokers = await Promise.all(
       locations.map(async ({ brokerName, brokerId, address }) => {
@@ -54,13 +58,13 @@ export const exportConfigs = subcommand({
         [...nameServers].map(([address, values]) => [address, Object.fromEntries(values)]),
       ),
     };
-    return exported(json, path, 'configs.json');
+    return exported(json, output, 'configs.json');
   },
 });
 
 export const exportMetrics = subcommand({
-  flags: { cluster: requiredText('-c, --clusterName <name>', 'a cluster'), folder },
-  async run({ admin }, { cluster, folder: path }) {
+  flags: { cluster: requiredText('-c, --clusterName <name>', 'a cluster'), ...outputFlags },
+  async run({ admin }, { cluster, ...output }) {
     const masters = await admin.brokers.masters({ cluster });
     const brokers = await Promise.all(
       masters.map(async ({ brokerName, address }) => {
@@ -73,6 +77,6 @@ export const exportMetrics = subcommand({
         return [brokerName, { ...counts, runtime: Object.fromEntries(status) }] as const;
       }),
     );
-    return exported({ evaluateReport: Object.fromEntries(brokers) }, path, 'metrics.json');
+    return exported({ evaluateReport: Object.fromEntries(brokers) }, output, 'metrics.json');
   },
 });

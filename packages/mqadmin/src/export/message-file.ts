@@ -1,32 +1,16 @@
-import { closeSync, fdatasync, fstatSync, ftruncateSync, openSync, readSync, statSync, writeFileSync } from 'node:fs';
+import { closeSync, fdatasync, fstatSync, ftruncateSync, readSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { ClientError, type Delivery } from '@batonmq/admin';
+import type { Delivery } from '@batonmq/admin';
 import { formatMessageLine } from '@batonmq/admin/internals';
-import { nodeHost, silentLog, textOf } from '@batonmq/host';
+import { nodeHost, silentLog } from '@batonmq/host';
+import { openOutputFile } from './output-file';
 
 const NEWLINE = 10;
 
-/** @throws ClientError BAD_OPTION */
-export function openMessageFile(file: string, flags: 'w' | 'a+'): number {
-  try {
-    return openSync(file, flags);
-  } catch (cause) {
-    throw new ClientError('BAD_OPTION', `${file} cannot be written: ${textOf(cause)}`, { cause });
-  }
-}
-
-/** @throws ClientError BAD_OPTION if writing the file would replace its content */
-export function checkIsUnused(file: string, hint: string): void {
-  const stats = statSync(file, { throwIfNoEntry: false });
-  if (stats?.isFile() === true && stats.size > 0) {
-    throw new ClientError('BAD_OPTION', `${file} exists already`, { hint });
-  }
-}
-
 /** For messages whose only copy this will be: they are on the disk when it resolves. */
 export async function appendDurably(file: string, messages: readonly Delivery[]): Promise<void> {
-  const descriptor = openMessageFile(file, 'a+');
+  const descriptor = openOutputFile(file, 'a+');
   try {
     const { size } = fstatSync(descriptor);
     // An editor, or an interrupted write, may have left the last line without its end.

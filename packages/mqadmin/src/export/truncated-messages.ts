@@ -5,7 +5,7 @@ import { readDeliveries } from '@batonmq/admin/internals';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { flag, requiredText, text } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
-import { fileFlag, writeMessages } from './write-messages';
+import { outputFlags, writeMessages } from './write-messages';
 
 /** The commit log may be in another directory, and a partial copy of a store may have only `cut-tail`. */
 const STORE_ENTRIES = ['commitlog', 'config/topics.json', 'cut-tail'];
@@ -19,9 +19,9 @@ export const exportTruncatedMessages = subcommand({
     store: requiredText('<directory>', 'storePathRootDir of the broker, which may be running'),
     topic: text('-t, --topic <name>', 'only messages of this topic'),
     missing: flag('-m, --missing', 'skip messages that the cluster has, for example from a retried send'),
-    file: fileFlag,
+    ...outputFlags,
   },
-  async run(context, { store, topic, missing, file }) {
+  async run(context, { store, topic, missing, ...output }) {
     const host = nodeHost(silentLog);
     const root = resolve(store);
     // In any other directory, an empty result would read as if nothing had been lost.
@@ -39,7 +39,7 @@ export const exportTruncatedMessages = subcommand({
         }
       }
     }
-    return writeMessages(context, selected(), file);
+    return writeMessages(context, selected(), output);
   },
 });
 

@@ -1,22 +1,25 @@
 import { closeSync, writeFileSync } from 'node:fs';
 import { ClientError, type Delivery } from '@batonmq/admin';
 import { formatMessageLine, messageJson } from '@batonmq/admin/internals';
-import { text } from '../cli/flags';
+import { text, type ValuesOf } from '../cli/flags';
 import { interruptible } from '../cli/interruptible';
 import { withAdvice } from '../cli/with-advice';
 import type { Context } from '../cli/subcommand';
 import { writeAll } from '../output/chunked-writer';
 import { counted } from '../output/counted';
 import { streamed, type StreamedView, type View } from '../output/view';
-import { openMessageFile } from './message-file';
+import { checkIsUnused, openOutputFile, overwriteFlag } from './output-file';
 
-export const fileFlag = text('-f, --file <file>', 'output file, one JSON object per line (default: standard output)');
+export const outputFlags = {
+  file: text('-f, --file <file>', 'output file, one JSON object per line (default: standard output)'),
+  overwrite: overwriteFlag,
+};
 
 /** Writes messages in the format that `importMessages` reads. @param total how many there are at most, if known */
 export async function writeMessages(
   { progress, isTerminal }: Context,
   messages: AsyncIterable<Delivery>,
-  file: string | undefined,
+  { file, overwrite }: ValuesOf<typeof outputFlags>,
   total?: number,
 ): Promise<View | StreamedView> {
   const isPrinted = file === undefined || file === '-';
@@ -42,6 +45,7 @@ export async function writeMessages(
     return streamed(printed(), counting(messageJson), (message) => ({ prefix: '', body: lineOf(message) }));
   }
 
+  checkIsUnused(file, overwrite);
   async function* lines(signal: AbortSignal): AsyncGenerator<string> {
     for await (const message of messages) {
       if (signal.aborted) throw new ClientError('ABORTED', 'interrupted');
@@ -51,7 +55,7 @@ export async function writeMessages(
   // Opened late, so that a command that fails before its first message leaves an earlier export as it is.
   let descriptor: number | undefined;
   const out = (chunk: string): void => {
-    descriptor ??= openMessageFile(file, 'w');
+    descriptor ??= openOutputFile(file, 'w');
     writeFileSync(descriptor, chunk);
   };
   try {

@@ -1,8 +1,7 @@
 import { ClientError, type GroupConfig } from '@batonmq/admin';
-import { GROUP_KEYS, changeEach } from '@batonmq/admin/internals';
+import { mayHave, GROUP_KEYS, changeEach } from '@batonmq/admin/internals';
 import { absent } from '../cli/absence';
 import { brokerOrCluster, requiredText, text, integer, integerOr, brokerSelectorOf, trueOrFalse } from '../cli/flags';
-import { mayHave } from '../brokers/may-have';
 import { clusterChange } from '../cli/cluster-change';
 import { readList } from '../cli/read-file';
 import { subcommand } from '../cli/subcommand';

@@ -5,6 +5,7 @@ import { subcommand } from '../cli/subcommand';
 import { bodyText } from '../output/message';
 import { streamed, table, type Line, type StreamedView } from '../output/view';
 import { readSpans, spanOf, spansOf } from './queue-spans';
+import { topicReading } from './unread-groups';
 
 const shared = {
   topic: requiredText('-t, --topic <name>', 'topic'),
@@ -24,12 +25,13 @@ const print = (messages: AsyncIterable<Delivery>, charset: string | undefined, w
     }),
   );
 
-export const printMsg = subcommand({
+export const printMsg = topicReading({
   flags: {
     ...shared,
     withBody: trueOrFalse('-d, --printBody <true|false>', 'with their bodies (default: true)'),
     parent: text('-l, --lmqParentTopic <name>', 'for an LMQ: the parent topic that provides its route'),
   },
+  topicOf: ({ topic, parent }) => parent ?? topic,
   async run({ admin }, { topic, charset, withBody = true, parent, tags, ...period }) {
     const spans = await spansOf(admin, topic, period, parent);
     return print(readSpans(admin, spans, tags), charset, withBody);
@@ -63,7 +65,7 @@ export const printMsgByQueue = subcommand({
   },
 });
 
-export const consumeMessage = subcommand({
+export const consumeMessage = topicReading({
   flags: {
     topic: shared.topic,
     brokerName: text('-b, --brokerName <name>', 'only this broker name'),
@@ -74,6 +76,7 @@ export const consumeMessage = subcommand({
     end: time('-e, --endTimestamp <time>', 'stored until'),
     count: integerOr(128, '-c, --MessageNumber <count>', 'maximum messages per queue'),
   },
+  topicOf: ({ topic, brokerName }) => (brokerName === undefined ? topic : undefined),
   async run({ admin }, { topic, brokerName, queueId, offset, begin, end, count }) {
     await admin.messages.requireReadable(topic);
     const queues = (await admin.messages.ranges(topic)).filter(

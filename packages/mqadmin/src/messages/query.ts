@@ -5,6 +5,7 @@ import { subcommand, type Context } from '../cli/subcommand';
 import { messagesView } from '../output/message';
 import { jsonLines, table, timeText, type View } from '../output/view';
 import { trackedView } from './track';
+import { topicReading } from './unread-groups';
 
 const topic = requiredText('-t, --topic <name>', 'topic');
 const format = text('-f, --bodyFormat <charset>', 'body encoding: UTF-8, GBK, hex, base64');
@@ -54,7 +55,7 @@ const between = (begin: number | undefined, end: number | undefined): KeySearch 
   ...(end === undefined ? {} : { endMs: end }),
 });
 
-export const queryMsgById = subcommand({
+export const queryMsgById = topicReading({
   flags: {
     topic,
     id: requiredText('-i, --msgId <id>', 'unique id or offset id; comma-separated'),
@@ -63,6 +64,8 @@ export const queryMsgById = subcommand({
     format,
     cluster,
   },
+  topicOf: (options) => options.topic,
+  isLookup: true,
   async run(context, { topic: name, id, group, clientId, sends, format: charset }) {
     const withHeld = clientId === undefined && sends !== true;
     const found: Delivery[][] = [];
@@ -73,7 +76,7 @@ export const queryMsgById = subcommand({
   },
 });
 
-export const queryMsgByUniqueKey = subcommand({
+export const queryMsgByUniqueKey = topicReading({
   flags: {
     topic,
     id: requiredText('-i, --msgId <id>', 'unique id'),
@@ -83,6 +86,8 @@ export const queryMsgByUniqueKey = subcommand({
     end: time('-e, --endTime <time>', 'stored until'),
     cluster,
   },
+  topicOf: (options) => options.topic,
+  isLookup: true,
   async run(context, { topic: name, id, all, begin, end, group, clientId }) {
     const found = await context.admin.messages.byMessageId(name, id, {
       ...between(begin, end),
@@ -95,7 +100,7 @@ export const queryMsgByUniqueKey = subcommand({
   },
 });
 
-export const queryMsgByKey = subcommand({
+export const queryMsgByKey = topicReading({
   flags: {
     topic,
     key: requiredText('-k, --msgKey <key>', 'message key'),
@@ -105,6 +110,7 @@ export const queryMsgByKey = subcommand({
     kind: text('-p, --keyType <K|T>', 'search by key (K) or by tags (T)'),
     cluster,
   },
+  topicOf: (options) => options.topic,
   async run({ admin }, { topic: name, key, begin, end, max, kind }) {
     const find = kind === 'T' ? 'byTags' : 'byKey';
     const found = await admin.messages[find](name, key, { max, withHeld: kind !== 'T', ...between(begin, end) });
@@ -140,7 +146,7 @@ export const queryMsgByOffset = subcommand({
   },
 });
 
-export const queryMsgTraceById = subcommand({
+export const queryMsgTraceById = topicReading({
   flags: {
     id: requiredText('-i, --msgId <id>', 'unique id'),
     traceTopic: text('-t, --traceTopic <name>', 'trace topic (default: RMQ_SYS_TRACE_TOPIC)'),
@@ -148,6 +154,7 @@ export const queryMsgTraceById = subcommand({
     end: time('-e, --endTimestamp <time>', 'until'),
     max: integerOr(64, '-c, --maxNum <count>', 'maximum number of traces'),
   },
+  topicOf: ({ traceTopic }) => traceTopic ?? 'RMQ_SYS_TRACE_TOPIC',
   async run({ admin }, { id, traceTopic, begin, end, max }) {
     const traces = await admin.messages.traces(id, { traceTopic, max, ...between(begin, end) });
     if (traces.length === 0) {

@@ -1,28 +1,41 @@
-import { mergeCoverages } from '@batonmq/admin/internals';
-import { codeOf } from '@batonmq/host';
+import { ClientError } from '@batonmq/admin';
+import { unreadGroups } from '@batonmq/admin/internals';
+import { codeOf, textOf } from '@batonmq/host';
+import type { Flags, ValuesOf } from '../cli/flags';
 import { silentControllers } from '../cli/silent-controllers';
-import type { Context } from '../cli/subcommand';
+import type { Subcommand } from '../cli/subcommand';
 
-/**
- * Names the replica groups that are entirely down. They are in no route, so a listing of a topic would look whole.
- * @returns whether there is one, or may be one
- */
-export async function noteUnreadGroups(
-  { admin, printNote }: Context,
-  topic: string,
-  clusters: readonly string[],
-): Promise<boolean> {
-  const coverage = mergeCoverages(await Promise.all(clusters.map((cluster) => admin.coverageOf(cluster))));
-  const queues = await admin.messages
-    .queues(topic)
-    .catch((error: unknown) => (codeOf(error) === 'NO_ROUTE' ? [] : Promise.reject(error)));
-  const read = new Set(queues.map(({ brokerName }) => brokerName));
-  const missed = coverage.missed.filter((brokerName) => !read.has(brokerName));
-  const { inventory } = coverage;
-  if (inventory.kind === 'failed') printNote(silentControllers(inventory.problem));
-  if (missed.length === 0) return inventory.kind === 'failed';
-  printNote(
-    `mqadmin: any messages on ${missed.join(', ')} are missing: no master is registered (repeat the command when there is one)`,
-  );
-  return true;
+interface TopicReading<F extends Flags> extends Subcommand<F> {
+  /** The topic whose replica groups must all be read; undefined if the options select one of them. */
+  topicOf(options: ValuesOf<F>): string | undefined;
+  /** Whether it looks for one thing, so that a result is complete. Default: false. */
+  readonly isLookup?: boolean;
 }
+
+/** A subcommand that reads a whole topic. It shows what it can reach, and fails with the names of the other groups. */
+export const topicReading = <F extends Flags>(command: TopicReading<F>): Subcommand<F> => ({
+  ...command,
+  async run(context, options) {
+    const topic = command.topicOf(options);
+    if (topic === undefined) return command.run(context, options);
+    const noteUnread = async (): Promise<boolean> => {
+      const { missed, problem } = await unreadGroups(context.admin, topic);
+      if (problem !== undefined) context.printNote(silentControllers(problem));
+      if (missed.length === 0) return problem !== undefined;
+      context.printNote(
+        `mqadmin: any messages on ${missed.join(', ')} are missing: no master is registered (repeat the command when there is one)`,
+      );
+      return true;
+    };
+
+    // This precedes the read, so that a group which returns in between is not taken for read.
+    const isPartial = command.isLookup !== true && (await noteUnread());
+    try {
+      const view = await command.run(context, options);
+      return isPartial ? { ...view, failed: true } : view;
+    } catch (cause) {
+      const mayExist = codeOf(cause) === 'NOT_FOUND' && (command.isLookup ? await noteUnread() : isPartial);
+      throw mayExist ? new ClientError('REQUEST_FAILED', `on the running brokers, ${textOf(cause)}`, { cause }) : cause;
+    }
+  },
+});

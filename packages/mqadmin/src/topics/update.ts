@@ -1,5 +1,6 @@
 import { ClientError, type Admin, type BrokerLocation, type TopicConfig } from '@batonmq/admin';
 import {
+  mayHave,
   TOPIC_KEYS,
   allocateAveragely,
   changeEach,
@@ -16,7 +17,6 @@ import {
   brokerSelectorOf,
   trueOrFalse,
 } from '../cli/flags';
-import { mayHave } from '../brokers/may-have';
 import { absent, lacks, withAbsence } from '../cli/absence';
 import { clusterChange } from '../cli/cluster-change';
 import { readList } from '../cli/read-file';

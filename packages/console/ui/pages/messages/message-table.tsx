@@ -17,17 +17,19 @@ export function MessageTable({
   empty,
   extra = [],
   actions = [],
+  rowKey = (row) => (row.isHeld ? row.messageId : positionOf(row)),
 }: {
   rows: readonly MessageRow[];
   empty: ReactNode;
   extra?: Column<MessageRow>[];
   actions?: Column<MessageRow>[];
+  rowKey?: (row: MessageRow) => string;
 }) {
   return (
     <Table
       label={t('Messages')}
       rows={rows}
-      rowKey={(row) => (row.isHeld ? row.messageId : positionOf(row))}
+      rowKey={rowKey}
       empty={empty}
       isStacked
       columns={[

@@ -1,4 +1,4 @@
-import type { BrokerLocation } from '@batonmq/admin';
+import type { BrokerLocation } from './cluster';
 
 /**
  * The masters that have a topic or group, or that could not be asked. A change then fails at the latter and reports

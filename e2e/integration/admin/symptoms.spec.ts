@@ -202,7 +202,9 @@ describe('a consumer group', () => {
     expect(await groupWarnings()).toEqual(['no-consumers']);
     expect((await doctor({ failOn: ['group-stuck'] })).findings).toEqual([]);
     const { findings } = await doctor({ failOn: ['no-consumers'] });
-    expect(findings).toMatchObject([{ kind: 'no-consumers', commands: [['consumerProgress', '-g', 'billing']] }]);
+    expect(findings).toMatchObject([
+      { kind: 'no-consumers', commands: [['consumerProgress', '-g', 'billing', '-n', '10.0.0.1:9876']] },
+    ]);
     await expect(doctor({ failOn: ['no-consumer'] })).rejects.toMatchObject({ code: 'BAD_OPTION' });
   });
 

@@ -33,7 +33,7 @@ it("doctor's command skips the one message on which an ordered consumer keeps fa
   await wait(30_000);
   const { findings } = await run(admin.doctor({ gracePeriodMs: 0, failOn: ['group-stuck'] }));
   const skip = findings.find(({ kind }) => kind === 'group-stuck')?.commands.at(-1);
-  expect(skip?.join(' ')).toBe('resetOffsetByTime -g billing -t orders -b broker-a -q 0 -o 2');
+  expect(skip?.join(' ')).toMatch(/^resetOffsetByTime -g billing -t orders -b broker-a -q 0 -o 2 -n \S+:9876$/);
 
   await resetTo(2);
   await wait(NOTICED_MS);

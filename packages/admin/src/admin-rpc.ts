@@ -21,6 +21,8 @@ const TIMEOUT_MS = 5000;
 /** Sends admin requests and names the failed operation in errors. */
 export class AdminRpc {
   readonly denials: Denials;
+  /** The replica groups that a list of masters has left out, because they had only slaves at that moment. */
+  readonly skippedGroups = new Set<string>();
 
   /** @param cluster the one to which the session is limited, if any */
   constructor(

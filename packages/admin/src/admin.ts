@@ -181,6 +181,13 @@ export class Admin {
     return new QueueResize(this, this.topicExpansion(), options);
   }
 
+  /** The replica groups that requests to all masters have left out since the last call. @internal */
+  takeSkippedGroups(): string[] {
+    const names = [...this.rpc.skippedGroups];
+    this.rpc.skippedGroups.clear();
+    return names;
+  }
+
   /** Finds the replica groups that a change of a whole cluster would miss now. @internal */
   coverageOf(cluster: string): Promise<ClusterCoverage> {
     return coverageOf(this.rpc, cluster);

@@ -158,6 +158,8 @@ export async function mastersOf(rpc: AdminRpc, selector: BrokerSelector, topic?:
   const locations = await findBrokers(rpc, selector, topic);
   if (selector.address !== undefined) return locations;
   const masters = locations.filter(({ brokerId }) => brokerId === 0);
+  const served = new Set(masters.map(({ brokerName }) => brokerName));
+  for (const { brokerName } of locations) if (!served.has(brokerName)) rpc.skippedGroups.add(brokerName);
   if (masters.length > 0) return masters;
   throw new ClientError('NOT_FOUND', `none of ${locations.map((one) => one.brokerName).join(', ')} has a master now`);
 }

@@ -70,9 +70,14 @@ export class ControllerAdmin {
    * @throws ClientError NO_LEADER if none is configured or discovered
    */
   async all(): Promise<readonly string[]> {
-    if (this.addresses.length === 0) this.addresses = await discoverControllers(this.rpc);
+    const denials: unknown[] = [];
+    if (this.addresses.length === 0) this.addresses = await discoverControllers(this.rpc, (one) => denials.push(one));
     if (this.addresses.length === 0) {
-      throw new ClientError('NO_LEADER', 'no controller address was given or found in the broker configuration');
+      const denial = denials.length === 0 ? '' : `: ${textOf(denials[0])}`;
+      throw new ClientError(
+        'NO_LEADER',
+        `no controller address was given or found in the broker configuration${denial}`,
+      );
     }
     return this.addresses;
   }

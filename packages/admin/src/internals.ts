@@ -20,7 +20,7 @@ export { mergeCoverages } from './cluster-coverage';
 export { mapLimited } from './concurrency';
 export type { Candidate } from './controller-admin';
 export type { LearnerStatus } from './doctor/checks/replicas';
-export { REMEDY_COMMANDS } from './doctor/remedy-commands';
+export { REMEDY_COMMANDS, commandLine } from './doctor/remedy-commands';
 export { isDenied, isRejection, isUnsupported } from './errors';
 export type { TopicExpansion } from './expansion/topic-expansion';
 export { isHeldFor } from './held-messages';
@@ -54,3 +54,4 @@ export { exportUsers, importUsers, type UserExport } from './user-tables/move-us
 export { withoutIneffectiveEntries } from './user-tables/ineffective-policies';
 export { mayHave } from './may-have';
 export { clustersThatMayHave, unreadGroups } from './reading/unread-groups';
+export { locatedCommand } from './doctor/with-name-servers';

@@ -30,6 +30,8 @@ export const REFUSALS = {
   'no-broker': ['NOT_FOUND', 'there is no broker at {address}'],
   'no-replica-group': ['NOT_FOUND', 'there is no replica group {name}'],
   'no-group': ['NOT_FOUND', 'there is no consumer group {name}'],
+  'no-topic': ['NOT_FOUND', 'there is no topic {name}'],
+  'reversed-period': ['BAD_REQUEST', 'the period ends before it begins'],
   'no-message': ['NOT_FOUND', '{topic} has no message {id}'],
   'no-offset': ['NOT_FOUND', 'queue {queueId} of {topic} has no message at offset {offset}'],
   'no-policy': ['NOT_FOUND', 'the user {name} no longer has a policy for {resource}'],

@@ -42,7 +42,7 @@ describe('doctor, with a disabled consumer group that has a backlog', () => {
     'gives scripts the commands of a warning',
     virtual.run(async () => {
       const { code, out } = await doctor('--json');
-      const commands = [['getConsumerConfig', '-g', 'nightly']];
+      const commands = [['getConsumerConfig', '-g', 'nightly', '-n', mq.nameServers]];
       expect(code).toBe(0);
       expect(JSON.parse(out)).toContainEqual(expect.objectContaining({ kind: 'group-disabled', commands }));
     }),

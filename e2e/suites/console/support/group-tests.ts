@@ -40,9 +40,10 @@ export function groupTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
       });
       await tab.check('group');
       await tab.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
-      await tab.click('Copy mqadmin consumerStatus -g shipping');
+      const command = `mqadmin consumerStatus -g shipping -n '${scene.cluster.namesrvAddress}'`;
+      await tab.click(`Copy ${command}`);
       await tab.sees('Copied');
-      expect(await tab.page.evaluate('navigator.clipboard.readText()')).toBe('mqadmin consumerStatus -g shipping');
+      expect(await tab.page.evaluate('navigator.clipboard.readText()')).toBe(command);
       await tab.page.getByRole('link', { name: 'Open the first unconsumed message' }).click();
       await tab.sees('"customer": "c-3"');
 
@@ -157,11 +158,22 @@ export function groupTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
     const [first, second, third] = await listed();
 
     const row = tab.page.getByRole('row').filter({ hasText: second });
+    const size = tab.page.viewportSize()!;
+    await tab.page.setViewportSize({ width: 1280, height: 800 });
+    const box = (await row.getByRole('button', { name: 'Discard the letter' }).boundingBox())!;
+    expect(box.x + box.width).toBeLessThanOrEqual(1280);
+    await tab.page.setViewportSize(size);
     await row.getByRole('button', { name: 'Discard the letter' }).click();
     await tab.check('dead-letters-discard');
     expect(await tab.confirm()).toBe('Messages discarded: 1');
     await soon('the others stay', async () => expect(await listed()).toEqual([first, third]));
-    expect(await tab.perform('Discard')).toBe('Messages discarded: 2');
+    await tab.page.getByRole('row').filter({ hasText: first }).getByRole('link').click();
+    await tab.sees('Dead letters: refunds');
+    await tab.check('dead-letter');
+    expect(await tab.perform('Discard')).toBe('Messages discarded: 1');
+    await tab.sees('This letter is no longer waiting');
+    await tab.click('Dead letters: refunds');
+    expect(await tab.perform('Discard')).toBe('Messages discarded: 1');
     await tab.sees('No dead letters');
     expect(shop().refunded).toHaveLength(3);
   });

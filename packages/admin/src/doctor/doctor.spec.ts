@@ -395,7 +395,11 @@ it('only warns of a slave that still has the defaults of an earlier release, and
 it('says with the finding about a missing slave that the group has no successor', () => {
   const [only, ...others] = findingsOf(group(healthy(), { inSync: own, notInSync: replicas(false) }));
   expect(others).toEqual([]);
-  expect(only).toMatchObject({ kind: 'replica-down', what: expect.stringContaining('has no successor') });
+  expect(only).toMatchObject({
+    kind: 'replica-down',
+    severity: 'critical',
+    what: expect.stringMatching(/has no successor.*on one disk/),
+  });
 });
 
 describe('after a restore from an older backup', () => {

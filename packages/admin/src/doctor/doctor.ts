@@ -56,6 +56,7 @@ import { hasKindAmong } from './kind-filter';
 import { probeCluster } from './probe';
 import type { Snapshot } from './snapshot';
 import { takeSnapshot } from './take-snapshot';
+import { withNameServers } from './with-name-servers';
 
 /** Within one severity, findings are in this order. */
 const CHECKS: readonly Check[] = [
@@ -232,6 +233,7 @@ export async function diagnose(
   const findings = withEvidence(last, findingsOf(last, probed?.findings));
   const probeWarnings = withEvidence(last, probed?.warnings ?? []);
   const warnings = [...probeWarnings, ...warningsOf(last, [...findings, ...probeWarnings])];
+  const located = (one: Finding): Finding => withNameServers(one, last.nameServerList);
   const checked = {
     nameServers: last.nameServers.length,
     controllers: last.controllers.length,
@@ -243,14 +245,14 @@ export async function diagnose(
   };
 
   return {
-    findings: [...findings, ...warnings.filter(isFailing)].sort(bySeverity),
+    findings: [...findings, ...warnings.filter(isFailing)].sort(bySeverity).map(located),
     notChecked: [
       ...gaps(last),
       ...unknownReplicationPorts(last),
       ...unknownReports(last),
       ...(probed?.notChecked ?? []),
     ],
-    warnings: warnings.filter((one) => !isFailing(one)),
+    warnings: warnings.filter((one) => !isFailing(one)).map(located),
     learners: learnersOf(last),
     releases: releasesOf(last),
     checked,

@@ -4,6 +4,7 @@ import { popRetryTopic } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 import type { BrokerLocation } from '../cluster';
 import { isHeldFor, newestFirst } from '../held-messages';
+import { isDenied } from '../errors';
 
 /** A stored record of a message. */
 export interface Copy extends Delivery {
@@ -22,6 +23,8 @@ const UNIT_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600
 export class Copies {
   /** Whether a query has reached a limit, so that a missing record proves nothing. */
   isTruncated = false;
+  /** Whether this user may not read the system topics in which retries wait for their time. */
+  areRetriesHidden = false;
 
   constructor(
     private readonly admin: Pick<AdminApis, 'messages' | 'brokers'>,
@@ -63,7 +66,14 @@ export class Copies {
     const isLater = (copy: Copy): boolean =>
       copy.brokerName !== original.brokerName || copy.physicalOffset >= original.physicalOffset;
 
-    const found = await this.in([SCHEDULE_TOPIC, TIMER_TOPIC, pullRetries, ...popRetries, DLQ_PREFIX + group]);
+    const scheduled = await this.in([SCHEDULE_TOPIC, TIMER_TOPIC]).catch((error: unknown) => {
+      if (!isDenied(error)) throw error;
+      this.areRetriesHidden = true;
+      return [];
+    });
+    const found = [...scheduled, ...(await this.in([pullRetries, ...popRetries, DLQ_PREFIX + group]))].sort(
+      newestFirst,
+    );
     return found.find((copy) => isOfGroup(copy) && isLater(copy));
   }
 

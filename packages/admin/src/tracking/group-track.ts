@@ -1,10 +1,10 @@
-import type { MessageQueue } from '@batonmq/client/internals';
+import { BrokerOffsetStore, type MessageQueue } from '@batonmq/client/internals';
 import { DLQ_PREFIX } from '@batonmq/message';
-import { Requests, type SubscriptionData, type ConsumerConnection } from '@batonmq/protocol';
+import { TOOLS_GROUP, Requests, type SubscriptionData, type ConsumerConnection } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 import type { AdminRpc } from '../admin-rpc';
 import { mapLimited } from '../concurrency';
-import { isUnsupported } from '../errors';
+import { isDenied, isUnsupported } from '../errors';
 import { filterAccepts } from '../filter-accepts';
 import { HOLDING_TOPICS } from '../held-messages';
 import type { Reachability } from '../views/reachability';
@@ -50,9 +50,20 @@ export class GroupTrack {
 
   private async unconsumed(copy: Copy): Promise<Whereabouts> {
     const { storedIn, attempt, failureReason } = copy;
-    if (storedIn.startsWith(DLQ_PREFIX)) return because('dead-letter', { detail: failureReason });
+    if (storedIn.startsWith(DLQ_PREFIX)) {
+      return because((await this.isHandled(copy)) ? 'dead-letter-handled' : 'dead-letter', { detail: failureReason });
+    }
     if (isInRetryTopic(copy)) return because('retry-waiting', { attempt });
     return because('retry-scheduled', { attempt, dueMs: await this.copies.dueMsOf(copy) });
+  }
+
+  /** A letter that is redriven to its group, or passed over, has a later copy. */
+  private async isHandled({ storedIn: topic, address, brokerName, queueId, queueOffset }: Copy): Promise<boolean> {
+    const cursor = new BrokerOffsetStore(this.deps.rpc.session, TOOLS_GROUP);
+    const handled = await cursor
+      .load(address, { topic, brokerName, queueId })
+      .catch((error: unknown) => (isDenied(error) ? undefined : Promise.reject(error)));
+    return handled !== undefined && handled > queueOffset;
   }
 
   /** Each member is asked, because a broker keeps only one subscription per group and topic. */

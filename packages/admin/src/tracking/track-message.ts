@@ -50,7 +50,8 @@ export async function trackMessage(deps: TrackDeps, topic: string, message: Deli
     // These answers rest on finding no later copy.
     if (found.state !== 'consumed' && found.state !== 'passed' && found.reason !== 'no-filter') return found;
     if (unreachable.length > 0) return because('unreachable');
-    return isIndexed && !copies.isTruncated ? found : because('no-index');
+    if (!isIndexed || copies.isTruncated) return because('no-index');
+    return copies.areRetriesHidden && found.reason !== 'no-filter' ? because('retries-hidden') : found;
   });
 }
 

@@ -48,6 +48,11 @@ const REASONS = {
     'unknown',
     'The group has passed it, but only some of its members accept it: their filters differ.',
   ],
+  'dead-letter-handled': ['dead-lettered', 'It was a dead letter, and has been discarded or published to a topic.'],
+  'retries-hidden': [
+    'passed',
+    'The offset has passed it, and it is no dead letter. This user may not see whether a retry is scheduled.',
+  ],
   skipped: ['unknown', 'It may have been skipped: the group has started after it, or was reset to a later offset.'],
   'start-unknown': [
     'unknown',

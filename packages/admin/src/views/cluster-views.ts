@@ -10,6 +10,7 @@ import { collect, stateAfter, type PartialList, type Reachability, type Sources 
 import { readTopic, readTopicSizes, type TopicDetail, type TopicSize } from './topic-detail';
 import { readTopicGroups, type TopicGroup } from './topic-groups';
 import { readTopology, type ServerView, type Topology } from './topology';
+import { withNameServers } from '../doctor/with-name-servers';
 
 /**
  * Read models for dashboards, as plain data. A node that does not respond within two seconds is named in the result
@@ -98,12 +99,16 @@ export class ClusterViews {
 
   /** What `admin.doctor` finds in one consumer group. It needs no permission for the rest of the cluster. */
   groupFindings(group: string, detail: GroupDetail): Finding[] {
-    return groupProblemsOf({ ...detail, group, isDisabled: false }).sort(bySeverity);
+    return this.located(groupProblemsOf({ ...detail, group, isDisabled: false }).sort(bySeverity));
   }
 
   /** Like `groupFindings`, for the warnings about the group's members, lag and offsets. */
   groupWarnings(group: string, detail: GroupDetail, config?: GroupConfig): Finding[] {
     const snapshot = { ...detail, group, isDisabled: config?.consumeEnable === false };
-    return [...groupWarningsOf(snapshot), ...lagWarningsOf(snapshot)];
+    return this.located([...groupWarningsOf(snapshot), ...lagWarningsOf(snapshot)]);
+  }
+
+  private located(findings: readonly Finding[]): Finding[] {
+    return findings.map((one) => withNameServers(one, this.admin.nameServers.addresses.join(';')));
   }
 }

@@ -1,5 +1,5 @@
 import { LiteTopicSelector, type TopicRoute } from '@batonmq/cluster-client';
-import { encodeBatch, MAX_DECOMPRESSED_BYTES } from '@batonmq/message';
+import { encodeBatch } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { MAX_FRAME_BYTES } from '@batonmq/remoting/internals';
 import { LRUCache } from '@batonmq/host/lru-cache';

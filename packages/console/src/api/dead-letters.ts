@@ -5,7 +5,7 @@ import { DLQ_PREFIX } from '@batonmq/message';
 import * as v from 'valibot';
 import { refusal } from '../refusals';
 import type { Workspace } from '../workspace/workspace';
-import { count, endpoint, name, pasted, text } from './endpoint';
+import { checkPeriod, routeOf, count, endpoint, name, pasted, text } from './endpoint';
 import { rowOf, type MessageRow } from './message-view';
 import { pageInput, pageNames, pageOf } from './paging';
 
@@ -82,6 +82,7 @@ export const deadLetterQueries = {
   deadLetters: endpoint(ofSelected, async (workspace, input, signal) => {
     const { admin } = workspace;
     const { group } = input;
+    checkPeriod(input);
     const selection = selectionOf(input);
     const isSelective = hasCondition(selection);
     const except = await unavailable(admin);
@@ -119,8 +120,10 @@ async function handle(
 }
 
 export const deadLetterActions = {
-  redrive: endpoint(v.strictObject({ ...handled, topic: v.optional(name) }), async ({ admin }, input) => {
+  redrive: endpoint(v.strictObject({ ...handled, topic: v.optional(name) }), async (workspace, input) => {
+    const { admin } = workspace;
     const { group, topic } = input;
+    if (topic !== undefined) await routeOf(workspace, topic);
     const redriving = handle(admin, input, (options) => admin.deadLetters.redrive(group, { ...options, topic }));
     return { redriven: await redriving.catch(explainNoReceiver) };
   }),

@@ -1,3 +1,4 @@
+import { codeOf } from '@batonmq/host';
 import * as v from 'valibot';
 import { ConsoleError } from '../errors';
 import { refusal } from '../refusals';
@@ -52,3 +53,20 @@ export const pasted = v.pipe(v.string(), v.trim(), v.nonEmpty(), v.maxLength(102
 /** Of a topic or a consumer group. Only brokers create names with `+` (pop retry topics) or `.` (their own name). */
 export const name = v.pipe(v.string(), v.regex(/^[%|\w+.-]{1,255}$/, 'expected letters, digits and _ - % |'));
 export const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+
+/** @throws ConsoleError BAD_REQUEST */
+export function checkPeriod({
+  beginMs = 0,
+  endMs = Infinity,
+}: Partial<Record<'beginMs' | 'endMs', number | undefined>>): void {
+  if (beginMs > endMs) throw refusal('reversed-period', {});
+}
+
+/** A user who names a destination has mistyped it, and should not be advised to let sends create topics. */
+export async function routeOf({ admin }: Workspace, topic: string): ReturnType<Workspace['admin']['topics']['route']> {
+  try {
+    return await admin.topics.route(topic);
+  } catch (error) {
+    throw codeOf(error) === 'NO_ROUTE' ? refusal('no-topic', { name: topic }, error) : error;
+  }
+}

@@ -3,7 +3,7 @@ import type { PartialList } from '@batonmq/admin/internals';
 import { codeOf } from '@batonmq/host';
 import * as v from 'valibot';
 import { refusal } from '../refusals';
-import { count, endpoint, name, pasted, text } from './endpoint';
+import { checkPeriod, routeOf, count, endpoint, name, pasted, text } from './endpoint';
 import { rowOf, viewOf } from './message-view';
 
 const WRITE = 2;
@@ -33,6 +33,7 @@ async function find(
     case 'tag':
       return search.byTag(topic, input.value, MAX_MESSAGES);
     case 'time':
+      checkPeriod(input);
       return search.byTime(topic, input.beginMs, input.endMs, MAX_MESSAGES);
     case 'offset': {
       const queue = { topic, brokerName: input.brokerName, queueId: input.queueId };
@@ -93,6 +94,7 @@ export const messageQueries = {
       cursor: v.optional(v.strictObject({ brokerName: text, queueId: count, offset: v.optional(count) })),
     }),
     async ({ admin }, { topic, max, cursor, ...filter }, signal) => {
+      checkPeriod(filter);
       const { search } = filter.body === undefined ? admin.previews : admin;
       const step = await search.scan(topic, filter, { max, cursor, signal });
       return { ...step, items: step.items.map((one) => rowOf(topic, one)) };
@@ -143,7 +145,7 @@ export const messageActions = {
     }),
     async (workspace, { trace, ...message }) => {
       // A send would create a mistyped topic.
-      const { queues } = await workspace.admin.topics.route(message.topic);
+      const { queues } = await routeOf(workspace, message.topic);
       if (queues.every(({ perm }) => (perm & WRITE) === 0)) throw refusal('not-writable', { name: message.topic });
       const { messageId, brokerName, queueId, queueOffset } = await workspace.send(message, trace);
       return { messageId, brokerName, queueId, queueOffset };

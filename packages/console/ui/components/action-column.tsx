@@ -6,5 +6,5 @@ import { t } from '../i18n';
 export function useActionColumn<Row>(cell: Column<Row>['cell']): Column<Row>[] {
   return useSession().data?.readOnly
     ? []
-    : [{ header: t('Manage'), className: 'end', cell: (row) => <span>{cell(row)}</span> }];
+    : [{ header: t('Manage'), className: 'end pinned', cell: (row) => <span>{cell(row)}</span> }];
 }

@@ -20,7 +20,7 @@ export interface Column<Row> {
   readonly cell: (row: Row) => ReactNode;
   /** Makes the column sortable by this field. */
   readonly sort?: keyof Row & string;
-  readonly className?: 'number' | 'mono' | 'wide' | 'wide mono' | 'end' | 'name' | 'prose';
+  readonly className?: 'number' | 'mono' | 'wide' | 'wide mono' | 'end' | 'end pinned' | 'name' | 'prose';
   /** Hidden on a phone, so that the other columns fit. */
   readonly isSecondary?: boolean;
 }

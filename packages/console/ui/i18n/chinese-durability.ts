@@ -3,7 +3,7 @@ const KEPT = '这些文件不会被提前删除，磁盘写满后该 Broker 将�
 /** The findings of `mqadmin doctor` about copies of messages and the space that they hold, in Simplified Chinese. */
 export const chineseDurability = {
   'no-successor': [
-    '在有从节点重新加入 SyncStateSet 之前，{name} 的主节点 {master} 没有继任者',
+    '在有从节点重新加入 SyncStateSet 之前，{name} 的主节点 {master} 没有继任者，新消息只在一块磁盘上',
     '新消息只在主节点上，它一旦故障，该副本组只能等待它恢复',
     '启动从节点或恢复其连接，并等待它追上',
   ],

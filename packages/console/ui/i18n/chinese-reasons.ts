@@ -20,6 +20,8 @@ export const chineseReasons: Record<Whereabouts['reason'], string> = {
   'retry-scheduled': '消费失败，已安排下一次重试。',
   'retry-waiting': '消费失败，重试消息尚未消费完成。',
   'dead-letter': '已转入该组的死信队列。此后的位点重置可能再次投递过它。',
+  'dead-letter-handled': '曾是死信，已被丢弃或发布到某个主题。',
+  'retries-hidden': '位点已越过这条消息，且它不是死信。当前用户无权查看是否有等待中的重试。',
   broadcast: '该组为广播消费，位点由各成员自行保存。',
   'no-filter': '已消费或已被过滤：位点已越过这条消息，但没有在线成员上报过滤条件。',
   'filters-differ': '位点已越过这条消息，但各成员的过滤条件不一致，只有部分成员接受它。',

@@ -19,6 +19,8 @@ export const chineseRefusals: Record<RefusalName, string> = {
   'no-broker': '{address} 上没有 Broker',
   'no-replica-group': '没有副本组 {name}',
   'no-group': '没有消费者组 {name}',
+  'no-topic': '没有主题 {name}',
+  'reversed-period': '结束时间早于开始时间',
   'no-message': '{topic} 中没有消息 {id}',
   'no-offset': '{topic} 的队列 {queueId} 在位点 {offset} 处没有消息',
   'no-policy': '用户 {name} 已没有针对 {resource} 的策略',

@@ -5,6 +5,7 @@ import { chinese } from './chinese';
 import { chineseFindings } from './chinese-findings';
 import { chineseQuotation } from './chinese-quotations';
 import { chineseRefusals } from './chinese-refusals';
+import { chineseValues } from './chinese-values';
 
 /** An English text of the UI. One without a Chinese translation does not compile. */
 export type Text = keyof typeof chinese;
@@ -18,10 +19,10 @@ const fill = (template: string, values: Values): string =>
 export const t = (text: Text, values: Values = {}): string =>
   fill(language.value === 'en' ? text : chinese[text], values);
 
-/** Translates a finding of `doctor`. The errors that it quotes stay in English. */
+/** Translates a finding of `doctor`. The errors that it quotes stay in English, and are marked as quotations. */
 export function textsOf(finding: Finding): string[] {
   if (language.value === 'en') return [finding.what, finding.why, finding.remedy];
-  const [what, ...rest] = chineseFindings[finding.kind].map((text) => fill(text, finding.values));
+  const [what, ...rest] = chineseFindings[finding.kind].map((text) => fill(text, chineseValues(finding.values)));
   const symptoms = finding.symptoms.map((symptom) => textsOf(symptom)[0]);
   return [[what, ...symptoms].join('；'), ...rest];
 }

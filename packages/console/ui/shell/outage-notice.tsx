@@ -22,6 +22,9 @@ export function OutageNotice({ nameServers, controllers, groups }: Topology) {
   const rejecting = groups.flatMap(({ brokerName, sends }) =>
     sends.kind === 'rejected' ? { brokerName, ...sends } : [],
   );
+  const voters = controllers.filter(({ role }) => role !== 'learner');
+  const living = voters.filter(({ state }) => state === 'up');
+  const quorum = living.some(({ consensus }) => consensus === 'etcd') ? 1 : Math.floor(voters.length / 2) + 1;
   return (
     <>
       {vacant.length > 0 && (
@@ -45,8 +48,11 @@ export function OutageNotice({ nameServers, controllers, groups }: Topology) {
           title={t('The console cannot tell whether {names} accepts sends', { names: silent.join(', ') })}
         />
       )}
-      {controllers.length > 0 && controllers.every(({ state }) => state !== 'up') && (
-        <Notice tone="warning" title={t('No controller responds')}>
+      {controllers.length > 0 && living.length < quorum && (
+        <Notice
+          tone="warning"
+          title={t(living.length === 0 ? 'No controller responds' : 'Too few controllers respond')}
+        >
           <p>{t('No failover is possible, and a replica group that is down may be missing from lists and counts.')}</p>
         </Notice>
       )}

@@ -2,6 +2,7 @@ import { ClientError, type Acl, type Admin, type BrokerLocation } from '@batonmq
 import { isDenied, isRejection, withoutIneffectiveEntries } from '@batonmq/admin/internals';
 import { allLack, lacks, withAbsence } from '../cli/absence';
 import { brokerWait } from '../cli/broker-wait';
+import { clusterQuery } from '../cli/cluster-query';
 import { brokerOrCluster, requiredText, text, brokerSelectorOf } from '../cli/flags';
 import { clusterChange } from '../cli/cluster-change';
 import { subcommand } from '../cli/subcommand';
@@ -122,7 +123,7 @@ export const deleteAcl = clusterChange({
   },
 });
 
-export const getAcl = subcommand({
+export const getAcl = clusterQuery({
   flags: { ...brokerOrCluster, subject },
   async run({ admin }, { subject: name, ...where }) {
     const [location] = await admin.brokers.masters(brokerSelectorOf(where));
@@ -130,7 +131,7 @@ export const getAcl = subcommand({
   },
 });
 
-export const listAcl = subcommand({
+export const listAcl = clusterQuery({
   flags: {
     ...brokerOrCluster,
     subject: text('-s, --subject <text>', 'part of the subject'),

@@ -1,8 +1,8 @@
 import { ClientError } from '@batonmq/admin';
 import { allLack, withAbsence } from '../cli/absence';
+import { clusterQuery } from '../cli/cluster-query';
 import { brokerOrCluster, brokerSelectorOf, integer, requiredText } from '../cli/flags';
 import { clusterChange } from '../cli/cluster-change';
-import { subcommand } from '../cli/subcommand';
 import { forEachBroker } from '../brokers/for-each-broker';
 import { table } from '../output/view';
 
@@ -49,7 +49,7 @@ export const deleteQuota = clusterChange({
   },
 });
 
-export const listQuota = subcommand({
+export const listQuota = clusterQuery({
   flags: brokerOrCluster,
   async run({ admin }, where) {
     const masters = await admin.brokers.masters(brokerSelectorOf(where));

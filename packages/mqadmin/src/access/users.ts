@@ -1,6 +1,7 @@
 import { ClientError, type User } from '@batonmq/admin';
 import { allLack, withAbsence } from '../cli/absence';
 import { brokerWait } from '../cli/broker-wait';
+import { clusterQuery } from '../cli/cluster-query';
 import { brokerOrCluster, requiredText, text, brokerSelectorOf } from '../cli/flags';
 import { clusterChange } from '../cli/cluster-change';
 import { subcommand } from '../cli/subcommand';
@@ -72,7 +73,7 @@ export const deleteUser = clusterChange({
   },
 });
 
-export const getUser = subcommand({
+export const getUser = clusterQuery({
   flags: { ...brokerOrCluster, username },
   async run({ admin }, { username: name, ...where }) {
     const [location] = await admin.brokers.masters(brokerSelectorOf(where));
@@ -80,7 +81,7 @@ export const getUser = subcommand({
   },
 });
 
-export const listUser = subcommand({
+export const listUser = clusterQuery({
   flags: { ...brokerOrCluster, filter: text('-f, --filter <text>', 'part of the name') },
   async run({ admin }, { filter, ...where }) {
     const [location] = await admin.brokers.masters(brokerSelectorOf(where));

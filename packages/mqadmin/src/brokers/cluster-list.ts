@@ -1,7 +1,7 @@
 import type { BrokerOverview, BrokerTraffic } from '@batonmq/admin/internals';
 import { emptyWithoutBrokers } from '../cli/absence';
+import { clusterQuery } from '../cli/cluster-query';
 import { flag, text, integer } from '../cli/flags';
-import { subcommand } from '../cli/subcommand';
 import { table, type View } from '../output/view';
 
 const load = ({ tps, queued, queueWaitMs }: BrokerTraffic): string => `${tps.toFixed(2)}(${queued},${queueWaitMs}ms)`;
@@ -22,7 +22,7 @@ function jsonOf(row: BrokerOverview): object {
 }
 
 /** Health checks probe a name server with this command, so brokers that are missing or down do not fail it. */
-export const clusterList = subcommand({
+export const clusterList = clusterQuery({
   flags: {
     more: flag('-m, --moreStats', 'messages of yesterday and today'),
     interval: integer('-i, --interval <seconds>', 'repeat at this interval'),

@@ -1,13 +1,13 @@
 import { allLack, withAbsence } from '../cli/absence';
 import { clusterChange } from '../cli/cluster-change';
+import { clusterQuery } from '../cli/cluster-query';
 import { brokerOrCluster, requiredText, brokerSelectorOf } from '../cli/flags';
-import { subcommand } from '../cli/subcommand';
 import { jsonLines } from '../output/view';
 import { forEachBroker } from './for-each-broker';
 
 const group = requiredText('-g, --consumerGroup <name>', 'consumer group');
 
-export const getColdDataFlowCtrInfo = subcommand({
+export const getColdDataFlowCtrInfo = clusterQuery({
   flags: brokerOrCluster,
   async run({ admin }, where) {
     const locations = await admin.brokers.find(brokerSelectorOf(where));

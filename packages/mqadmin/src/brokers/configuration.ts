@@ -1,7 +1,7 @@
 import { ClientError, type Admin } from '@batonmq/admin';
 import { clusterChange } from '../cli/cluster-change';
+import { clusterQuery } from '../cli/cluster-query';
 import { brokerOrCluster, requiredText, brokerSelectorOf, trueOrFalse } from '../cli/flags';
-import { subcommand } from '../cli/subcommand';
 import { properties, type View } from '../output/view';
 import { forEachBroker } from './for-each-broker';
 
@@ -11,7 +11,7 @@ const perBroker = (all: readonly { address: string; values: ReadonlyMap<string, 
   lines: all.flatMap(({ address, values }) => [`============${address}============`, ...properties(values), '']),
 });
 
-export const brokerStatus = subcommand({
+export const brokerStatus = clusterQuery({
   flags: brokerOrCluster,
   async run({ admin }, where) {
     const locations = await admin.brokers.find(brokerSelectorOf(where));
@@ -29,7 +29,7 @@ export const brokerStatus = subcommand({
   },
 });
 
-export const getBrokerConfig = subcommand({
+export const getBrokerConfig = clusterQuery({
   flags: brokerOrCluster,
   async run({ admin }, where) {
     const locations = await admin.brokers.find(brokerSelectorOf(where));

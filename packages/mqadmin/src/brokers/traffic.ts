@@ -1,4 +1,5 @@
 import { emptyWithoutBrokers } from '../cli/absence';
+import { clusterQuery } from '../cli/cluster-query';
 import { flag, requiredText, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { versionText } from '../output/version';
@@ -20,7 +21,7 @@ export const producer = subcommand({
   },
 });
 
-export const statsAll = subcommand({
+export const statsAll = clusterQuery({
   flags: {
     active: flag('-a, --activeTopic', 'only topics with traffic today'),
     topic: text('-t, --topic <name>', 'one topic'),

@@ -1,12 +1,12 @@
 import type { HaStatus } from '@batonmq/admin/internals';
 import { ClientError } from '@batonmq/admin';
+import { clusterQuery } from '../cli/cluster-query';
 import { text, integer } from '../cli/flags';
-import { subcommand } from '../cli/subcommand';
 import { table, timeText, type View } from '../output/view';
 
 const interval = integer('-i, --interval <seconds>', 'repeat at this interval');
 
-export const haStatus = subcommand({
+export const haStatus = clusterQuery({
   flags: {
     cluster: text('-c, --clusterName <name>', 'the masters of a cluster'),
     broker: text('-b, --brokerAddr <address>', 'one broker, master or slave'),
@@ -57,7 +57,7 @@ function linesOf(address: string, status: HaStatus): string[] {
   ];
 }
 
-export const getBrokerEpoch = subcommand({
+export const getBrokerEpoch = clusterQuery({
   flags: {
     cluster: text('-c, --clusterName <name>', 'the brokers of a cluster'),
     brokerName: text('-b, --brokerName <name>', 'one replica group'),

@@ -1,8 +1,8 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClientError } from '@batonmq/admin';
+import { clusterQuery } from '../cli/cluster-query';
 import { flag, requiredText, text, type ValuesOf } from '../cli/flags';
-import { subcommand } from '../cli/subcommand';
 import { jsonLines, type View } from '../output/view';
 import { overwriteFlag, writeOutputFile } from './output-file';
 
@@ -21,7 +21,8 @@ function exported(json: unknown, { folder: path, overwrite }: ValuesOf<typeof ou
   return { json: { file }, lines: [`export ${file} success`] };
 }
 
-export const exportMetadata = subcommand({
+export const exportMetadata = clusterQuery({
+  mustBeComplete: true,
   flags: {
     cluster: text('-c, --clusterName <name>', 'a cluster'),
     broker: text('-b, --brokerAddr <address>', 'or one broker'),
@@ -40,7 +41,8 @@ export const exportMetadata = subcommand({
   },
 });
 
-export const exportConfigs = subcommand({
+export const exportConfigs = clusterQuery({
+  mustBeComplete: true,
   flags: { cluster: requiredText('-c, --clusterName <name>', 'a cluster'), ...outputFlags },
   async run({ admin }, { cluster, ...output }) {
     const locations = await admin.brokers.find({ cluster });
@@ -62,7 +64,8 @@ export const exportConfigs = subcommand({
   },
 });
 
-export const exportMetrics = subcommand({
+export const exportMetrics = clusterQuery({
+  mustBeComplete: true,
   flags: { cluster: requiredText('-c, --clusterName <name>', 'a cluster'), ...outputFlags },
   async run({ admin }, { cluster, ...output }) {
     const masters = await admin.brokers.masters({ cluster });

@@ -1,9 +1,13 @@
 import { ClientError } from '@batonmq/admin';
 import type { ClientConnection, ConsumerConnection, ConsumerRunningInfo } from '@batonmq/admin/internals';
+import { clusterQuery } from '../cli/cluster-query';
 import { flag, integerOr, requiredText, text, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import { versionText } from '../output/version';
 import { alignedLines, table, type View } from '../output/view';
+import { refuseLiteGroup } from './lite-group';
+
+const POP_STATE = 'mqadmin: the brokers keep the state of a pop consumer; consumerProgress shows it';
 
 const clientColumns = {
   '#ClientId': ({ clientId }: ClientConnection) => clientId,
@@ -24,6 +28,7 @@ async function online(
   if (!(await admin.groups.exists(group, { address }))) {
     throw new ClientError('NOT_FOUND', `${offline}, and the group does not exist`);
   }
+  await refuseLiteGroup(admin, group);
   printNote(`mqadmin: ${offline}`);
   return undefined;
 }
@@ -85,7 +90,7 @@ async function status(
   }: { group: string; clientId?: string | undefined; broker?: string | undefined; jstack: boolean },
 ): Promise<View> {
   const { admin } = context;
-  const { connectionSet = [] } = (await online(context, group, broker)) ?? {};
+  const { connectionSet = [], consumeType } = (await online(context, group, broker)) ?? {};
   const members = connectionSet.filter((one) => clientId === undefined || one.clientId === clientId);
   if (clientId !== undefined && members.length === 0) {
     throw new ClientError('NOT_FOUND', `${clientId} is not an online member of ${group}`);
@@ -96,7 +101,9 @@ async function status(
     ...('problem' in state ? [`  unavailable: ${state.problem}`] : describe(state.info)),
     '',
   ]);
-  return { json: states, lines, failed: states.some((state) => 'problem' in state) };
+  const failed = states.some((state) => 'problem' in state);
+  if (failed && consumeType === 'CONSUME_POP') context.printNote(POP_STATE);
+  return { json: states, lines, failed };
 }
 
 function describe({ mqTable, statusTable, jstack }: ConsumerRunningInfo): string[] {
@@ -127,13 +134,14 @@ export const consumer = subcommand({
   run: status,
 });
 
-export const getConsumerStatus = subcommand({
+export const getConsumerStatus = clusterQuery({
   flags: {
     group: requiredText('-g, --group <name>', 'consumer group'),
     topic: requiredText('-t, --topic <name>', 'topic'),
     clientId: text('-i, --originClientId <id>', 'one member (default: all)'),
   },
-  async run({ admin }, { group, topic, clientId }) {
+  async run({ admin, printNote }, { group, topic, clientId }) {
+    await refuseLiteGroup(admin, group);
     const masters = await admin.brokers.masters();
     const tables = await Promise.all(
       masters.map(({ address }) => admin.groups.clientOffsets(address, group, topic, clientId)),
@@ -141,6 +149,9 @@ export const getConsumerStatus = subcommand({
     const rows = tables.flatMap((clients) =>
       Object.entries(clients).flatMap(([client, queues]) => queues.map((queue) => ({ client, ...queue }))),
     );
+    if (rows.length === 0 && (await admin.groups.connection(group))?.consumeType === 'CONSUME_POP') {
+      printNote(POP_STATE);
+    }
     return table(rows, {
       '#clientId': ({ client }) => client,
       '#brokerName': ({ brokerName }) => brokerName,

@@ -6,6 +6,7 @@ import { silentControllers } from '../cli/silent-controllers';
 import { subcommand, type Context } from '../cli/subcommand';
 import { alignedLines, table, timeText, type View } from '../output/view';
 import { versionText } from '../output/version';
+import { refuseLiteGroup } from './lite-group';
 
 export const consumerProgress = subcommand({
   flags: {
@@ -25,11 +26,7 @@ async function oneGroup(
   withClients: boolean,
   cluster: string | undefined,
 ): Promise<View> {
-  const {
-    queues,
-    connection: _connection,
-    ...total
-  } = await admin.lag.of(group, { topic, cluster, withOwners: withClients });
+  const { queues, connection, ...total } = await admin.lag.of(group, { topic, cluster, withOwners: withClients });
   const { missed, failed } = await missedGroups({ admin, printNote }, queues, cluster);
   if (queues.length === 0) {
     // A monitor must not read a missing topic, or a replica group that is down, as a lag of 0.
@@ -37,7 +34,12 @@ async function oneGroup(
     if (missed !== '') {
       throw new ClientError('REQUEST_FAILED', `the lag is unknown, because there is no master of ${missed}`);
     }
-    printNote(`mqadmin: the group ${group} has no offsets yet, so its lag is unknown`);
+    await refuseLiteGroup(admin, group);
+    const reason =
+      connection?.messageModel === 'BROADCASTING'
+        ? 'broadcasts, and its members keep their own offsets'
+        : 'has no offsets yet';
+    printNote(`mqadmin: the group ${group} ${reason}, so its lag is unknown`);
   } else if (missed !== '') {
     printNote(`warning: the lag may be higher, because there is no master of ${missed}`);
   }

@@ -1,10 +1,10 @@
 import { ClientError, type GroupConfig } from '@batonmq/admin';
 import { mayHave, GROUP_KEYS, changeEach } from '@batonmq/admin/internals';
 import { absent } from '../cli/absence';
+import { clusterQuery } from '../cli/cluster-query';
 import { brokerOrCluster, requiredText, text, integer, integerOr, brokerSelectorOf, trueOrFalse } from '../cli/flags';
 import { clusterChange } from '../cli/cluster-change';
 import { readList } from '../cli/read-file';
-import { subcommand } from '../cli/subcommand';
 import { done, properties, type View } from '../output/view';
 import { groupLine } from '../output/settings-lines';
 
@@ -102,7 +102,7 @@ export const updateSubGroupList = clusterChange({
   },
 });
 
-export const getConsumerConfig = subcommand({
+export const getConsumerConfig = clusterQuery({
   flags: { group: requiredText('-g, --groupName <name>', 'consumer group') },
   async run({ admin }, { group }): Promise<View> {
     const found = await Promise.all(

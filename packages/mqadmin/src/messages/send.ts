@@ -1,5 +1,6 @@
 import { Producer } from '@batonmq/client';
 import { brokerWait } from '../cli/broker-wait';
+import { clusterQuery } from '../cli/cluster-query';
 import { requiredText, text, integer, integerOr, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import { alignedLines, table, type View } from '../output/view';
@@ -98,7 +99,7 @@ export const sendMsgStatus = subcommand({
     timesView(await attempts(context, count, size, () => brokerName)),
 });
 
-export const clusterRT = subcommand({
+export const clusterRT = clusterQuery({
   flags: {
     amount: integerOr(100, '-a, --amount <count>', 'messages to each broker'),
     size: integerOr(128, '-s, --size <bytes>', 'size of each'),
@@ -112,6 +113,8 @@ export const clusterRT = subcommand({
     for (const { cluster: name, brokerName } of await context.admin.brokers.masters({ cluster })) {
       const results = await attempts(context, amount, size, () => brokerName);
       const successCount = results.filter(({ isOk }) => isOk).length;
+      const problem = results.find(({ isOk }) => !isOk)?.problem;
+      if (problem !== undefined) context.printNote(`mqadmin: ${brokerName}: ${problem}`);
       rows.push({ cluster: name, brokerName, ms: averageMs(results), successCount, failCount: amount - successCount });
     }
     const { json, lines } = table(rows, {

@@ -1,9 +1,10 @@
 import { mapLimited } from '@batonmq/admin/internals';
+import { clusterQuery } from '../cli/cluster-query';
 import { flag, requiredText, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { alignedLines, jsonLines, table, timeText } from '../output/view';
 
-export const topicList = subcommand({
+export const topicList = clusterQuery({
   flags: { withClusters: flag('-c, --clusterModel', 'with the clusters and consumer groups of each topic') },
   async run({ admin }, { withClusters }) {
     const topics = await admin.topics.list();
@@ -52,7 +53,7 @@ export const topicRoute = subcommand({
   },
 });
 
-export const topicStatus = subcommand({
+export const topicStatus = clusterQuery({
   flags: {
     topic: requiredText('-t, --topic <name>', 'topic'),
     cluster: text('-c, --cluster <name>', 'ignored (RocketMQ compatibility): the topic route is used'),

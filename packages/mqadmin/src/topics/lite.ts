@@ -1,8 +1,8 @@
 import type { BrokerLocation } from '@batonmq/admin';
 import { forEachBroker } from '../brokers/for-each-broker';
 import { brokerWait } from '../cli/broker-wait';
+import { clusterQuery } from '../cli/cluster-query';
 import { brokerOrCluster, brokerSelectorOf, flag, integerOr, requiredText, text } from '../cli/flags';
-import { subcommand } from '../cli/subcommand';
 import { table, timeText } from '../output/view';
 
 const parent = requiredText('-p, --parentTopic <name>', 'parent topic');
@@ -13,7 +13,7 @@ const atEach = async <T>(masters: Promise<BrokerLocation[]>, read: (address: str
 
 const expirationText = (minutes: number): string => (minutes > 0 ? `${minutes} min` : 'never');
 
-export const getBrokerLiteInfo = subcommand({
+export const getBrokerLiteInfo = clusterQuery({
   flags: {
     ...brokerOrCluster,
     clusterName: text('-c, --cluster <name>', 'the brokers of a cluster'),
@@ -48,7 +48,7 @@ export const getBrokerLiteInfo = subcommand({
   },
 });
 
-export const getParentTopicInfo = subcommand({
+export const getParentTopicInfo = clusterQuery({
   flags: { parent },
   async run({ admin }, { parent }) {
     return table(await atEach(admin.topics.masters(parent), (address) => admin.liteTopics.parent(address, parent)), {
@@ -60,7 +60,7 @@ export const getParentTopicInfo = subcommand({
   },
 });
 
-export const getLiteTopicInfo = subcommand({
+export const getLiteTopicInfo = clusterQuery({
   flags: {
     parent,
     liteTopic: requiredText('-l, --liteTopic <name>', 'lite topic'),
@@ -82,7 +82,7 @@ export const getLiteTopicInfo = subcommand({
   },
 });
 
-export const getLiteClientInfo = subcommand({
+export const getLiteClientInfo = clusterQuery({
   flags: {
     parent,
     group,
@@ -106,7 +106,7 @@ export const getLiteClientInfo = subcommand({
   },
 });
 
-export const getLiteGroupInfo = subcommand({
+export const getLiteGroupInfo = clusterQuery({
   flags: {
     parent,
     group,
@@ -137,7 +137,8 @@ export const getLiteGroupInfo = subcommand({
   },
 });
 
-export const triggerLiteDispatch = subcommand({
+export const triggerLiteDispatch = clusterQuery({
+  mustBeComplete: true,
   flags: {
     parent,
     group,

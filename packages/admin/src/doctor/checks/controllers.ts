@@ -35,7 +35,7 @@ export const quorum: Check = ({ controllers, replicaGroups }) => {
   const counts = { living, needed, total: controllers.length };
 
   const findings = unreachable.map(({ address, problem }) =>
-    finding(living > needed ? 'controller-down' : 'controller-down-no-reserve', `controller ${address}`, {
+    finding(living === needed ? 'controller-down-no-reserve' : 'controller-down', `controller ${address}`, {
       controller: address,
       problem: problem ?? '',
       ...counts,

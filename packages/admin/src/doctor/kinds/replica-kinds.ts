@@ -104,9 +104,9 @@ export const REPLICA_KINDS = {
     remedy: 'start it, and read its output if it exits again; only if it is permanently lost: {$removeReplica}',
   },
   'no-successor': {
-    severity: 'major',
+    severity: 'critical',
     section: 'a-replica-does-not-rejoin',
-    what: '{name} has no successor for its master {master} until a slave rejoins the SyncStateSet',
+    what: '{name} has no successor for its master {master} until a slave rejoins the SyncStateSet, and new messages are on one disk',
     why: 'only the master has the new messages, so the group waits for it if it fails',
     remedy: 'start or reconnect a slave, and wait until it has caught up',
   },

@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { useApi, type OutputOf } from '../../api';
+import { ApiError, useApi, type OutputOf } from '../../api';
 import { Check } from '../../components/fields';
 import { Badge, Card, Page, Values } from '../../components/page';
 import { Empty, Loaded, Notice } from '../../components/states';
@@ -7,6 +7,7 @@ import { Table } from '../../components/table';
 import { formatBytes, formatDuration, formatList, formatTime } from '../../format';
 import { t } from '../../i18n';
 import { links, useUrlState } from '../../links';
+import { LetterCard } from '../dead-letters/letter-card';
 import { indentJson } from './indent-json';
 import { MessageTrack } from './message-track';
 
@@ -17,12 +18,13 @@ export function MessagePage() {
   const position = { topic, brokerName: broker, queueId: Number(queue), offset: Number(offset), id };
   const reference = id && offset === undefined ? { topic, id } : position;
   const query = useApi('message', reference, { everyMs: false });
+  const group = /^%DLQ%(.+)/.exec(topic)?.[1];
+  const parent =
+    group === undefined
+      ? { label: topic || t('Messages'), href: links.messages({ topic }) }
+      : { label: `${t('Dead letters')}: ${group}`, href: links.deadLetters(group) };
   return (
-    <Page
-      title={t('Message')}
-      parent={{ label: topic || t('Messages'), href: links.messages({ topic }) }}
-      subtitle={offset !== undefined && `${broker} / ${queue} @ ${offset}`}
-    >
+    <Page title={t('Message')} parent={parent} subtitle={offset !== undefined && `${broker} / ${queue} @ ${offset}`}>
       <Loaded query={query}>
         {(message) => (
           <>
@@ -31,6 +33,7 @@ export function MessagePage() {
                 <p>{message.failureReason}</p>
               </Notice>
             )}
+            {group !== undefined && message.messageId && <LetterCard group={group} id={message.messageId} />}
             <Body {...message} />
             <MessageTrack reference={reference} />
             <div className="columns">
@@ -86,9 +89,20 @@ function Details(message: Message) {
 }
 
 function Traces({ messageId }: { messageId: string }) {
+  const query = useApi('traces', { messageId });
+  if (query.error instanceof ApiError && query.error.code === 'DENIED') {
+    return (
+      <Card title={t('Trace')}>
+        <Empty
+          title={t('The trace cannot be read')}
+          hint={t('Reading traces needs the permission Get on the trace topic.')}
+        />
+      </Card>
+    );
+  }
   return (
     <Card title={t('Trace')}>
-      <Loaded query={useApi('traces', { messageId })}>
+      <Loaded query={query}>
         {({ items }) => (
           <Table
             label={t('Trace')}

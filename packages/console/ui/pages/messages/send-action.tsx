@@ -14,7 +14,8 @@ async function send(values: FormValues): Promise<string> {
   const { messageId } = await act('sendMessage', {
     topic: values.text('topic'),
     body: values.text('body'),
-    tags: values.optional('tags'),
+    // Subscriptions and searches trim a tag, and would never match one with a space around it.
+    tags: values.text('tags').trim() || undefined,
     keys: values.split('keys', /\s+/),
     orderKey: values.optional('orderKey'),
     properties: Object.fromEntries(values.split('properties', /\r?\n/).map(propertyOf)),

@@ -6,7 +6,7 @@ import { useApi, type InputOf, type OutputOf } from '../../api';
 import { WithCommands } from '../../components/commands';
 import { HelpLink } from '../../components/help-link';
 import { Badge, Card } from '../../components/page';
-import { Loaded, Notice } from '../../components/states';
+import { Loaded, Notice, OldData } from '../../components/states';
 import { formatClock, formatNumber } from '../../format';
 import { evidenceOf, t, textsOf, type Text } from '../../i18n';
 import { links } from '../../links';
@@ -47,7 +47,7 @@ export function Findings() {
           report === undefined ? (
             <Notice tone="neutral" title={t('Checking the cluster…')} />
           ) : (
-            <Result report={report} isCurrent={!isOld && !report.isOutdated} />
+            <Result report={report} isOld={isOld} />
           )
         }
       </Loaded>
@@ -66,7 +66,8 @@ export function RelatedFindings({
   subject: InputOf<'health'>;
   current?: readonly Finding[];
 }) {
-  const report = useApi('health', subject, { everyMs: 2000 }).data?.report;
+  const health = useApi('health', subject, { everyMs: 2000 });
+  const report = health.data?.report;
   const keys = new Set(
     current.flatMap((one) => [one, ...one.symptoms]).flatMap(({ key, explains }) => [key, ...explains]),
   );
@@ -75,16 +76,29 @@ export function RelatedFindings({
   const omitted = report === undefined ? 0 : report.total - report.findings.length;
   return (
     <Card title={t('Health')}>
+      <OldData query={health} />
+      {report?.isOutdated && findings.length > current.length && <Outdated atMs={report.atMs} />}
       <List findings={findings} total={findings.length + omitted} />
     </Card>
   );
 }
 
-function Result({ report, isCurrent }: { report: Report; isCurrent: boolean }) {
+/** A node has changed its state since the check, so the findings may be over, and others may be missing. */
+function Outdated({ atMs }: { atMs: number }) {
+  return (
+    <Notice tone="neutral" title={t('Checking the cluster…')}>
+      <p>{t('The result of {time} may be outdated.', { time: formatClock(atMs) })}</p>
+    </Notice>
+  );
+}
+
+/** @param isOld the console does not answer, which `Loaded` shows */
+function Result({ report, isOld }: { report: Report; isOld: boolean }) {
+  const isCurrent = !isOld && !report.isOutdated;
   const { findings, total, problemCount, checked, notChecked } = report;
   return (
     <>
-      {!isCurrent && <Notice tone="neutral" title={t('Checking the cluster…')} />}
+      {report.isOutdated && !isOld && <Outdated atMs={report.atMs} />}
       {isCurrent && problemCount === 0 && (
         <Notice
           tone={total === 0 ? 'good' : 'neutral'}

@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { Link } from 'wouter';
+import { Link, Redirect } from 'wouter';
 import { useApi, type OutputOf } from '../../api';
 import { HelpLink } from '../../components/help-link';
 import { SearchBox } from '../../components/list';
@@ -21,7 +21,11 @@ const RECENT_CHANGES = 5;
 const RECENT_INCIDENTS = 3;
 
 export function BrokerPage() {
-  const [{ address = '' }] = useUrlState();
+  const [{ address }] = useUrlState();
+  return address ? <BrokerAt address={address} /> : <Redirect to="/topology" replace />;
+}
+
+function BrokerAt({ address }: { address: string }) {
   const query = useApi('broker', { address }, { everyMs: 1000 });
   return (
     <Page

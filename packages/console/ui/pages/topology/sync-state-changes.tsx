@@ -31,6 +31,7 @@ export function SyncStateChanges({ changes }: { changes: readonly SyncStateChang
       label={t('SyncStateSet changes')}
       rows={changes}
       rowKey={({ timeMs, brokerName, brokerId, cause }) => `${timeMs} ${brokerName} ${brokerId} ${cause}`}
+      isStacked
       empty={<Empty title={t('No changes yet')} />}
       columns={[
         { header: t('Time'), cell: ({ timeMs }) => formatTime(timeMs) },

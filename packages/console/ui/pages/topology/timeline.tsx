@@ -27,7 +27,10 @@ export function WithHistory(props: { brokerName?: string | undefined; children: 
         result.missing === undefined ? (
           props.children(result)
         ) : (
-          <Empty title={t('No election history')} hint={t(MISSING[result.missing])} />
+          <Empty
+            title={t(result.missing === 'unsupported' ? 'No election history' : 'The election history cannot be read')}
+            hint={t(MISSING[result.missing])}
+          />
         )
       }
     </Loaded>

@@ -1,0 +1,197 @@
+import { Readable } from 'node:stream';
+import { REMEDY_COMMANDS, commandLine, locatedCommand } from '@batonmq/admin/internals';
+import { allEntries } from '../../src/cli/command-registry';
+import { ExitCode } from '../../src/cli/exit-code';
+import { QUERIES } from '../../src/cli/queries';
+import { ROWS, type Row } from './rows';
+import { GROUP_KINDS, Scene, type GroupKind } from './scene';
+
+jest.mock('@batonmq/host', () => ({ ...jest.requireActual<object>('@batonmq/host'), nodeHost: () => Scene.operator }));
+// A real stream would not wait for virtual time.
+jest.mock('../../src/export/standard-input', () => ({
+  standardInput: () => Readable.from([Buffer.from('{"body":"hello"}\n')]),
+}));
+
+interface Result {
+  readonly code: number;
+  readonly text: string;
+}
+
+const KIND_NAMES: Partial<Record<GroupKind, RegExp>> = {
+  pop: /a pop consumer/,
+  broadcasting: /broadcasts|broadcast and/,
+  lite: /is a lite group/,
+};
+
+let scene: Scene;
+
+function inNewScene(prepare?: () => Promise<unknown>): void {
+  beforeAll(async () => {
+    scene = new Scene();
+    await scene.start();
+    await prepare?.();
+  });
+  afterAll(() => scene.stop());
+}
+
+const nameOf = ({ line }: Row): string => line.split(' ')[0]!;
+
+function isComplete({ shows, refusal }: Row, { code, text }: Result, group?: GroupKind): boolean {
+  if (refusal !== undefined) return code !== 0 && refusal.test(text);
+  // A failover changes which broker of the group is meant.
+  const has = (token: string): boolean =>
+    token === '{b}'
+      ? scene.groupB.some(({ address }) => text.includes(address))
+      : text.includes(scene.fill(token, group));
+  return code === 0 && shows.every(has);
+}
+
+const namesGroupB = ({ text }: Result): boolean =>
+  text.includes('broker-b') || scene.groupB.some(({ address }) => text.includes(address));
+
+/** Shows the result if the verdict is false. */
+const check = (result: Result, verdict: boolean): void => expect(verdict || result).toBe(true);
+
+it('has one row for each command', () => {
+  const names = allEntries().map(({ name }) => name);
+  expect(ROWS.map(nameOf).sort()).toEqual(names.sort());
+  expect([...QUERIES].filter((name) => !names.includes(name))).toEqual([]);
+});
+
+describe('under a read quota', () => {
+  inNewScene(() => scene.must('updateQuota -c DefaultCluster -u admin --readBytes 2000'));
+  it.each(ROWS)('$line is complete', async (row) => {
+    const result = await scene.run(row.line);
+    check(result, isComplete(row, result));
+  });
+});
+
+describe('with a replica group down', () => {
+  inNewScene(async () => {
+    for (const node of scene.groupB) node.kill();
+    await scene.cluster.world.run(30_000);
+  });
+  it.each(ROWS)('$line does not need that group, or names it', async (row) => {
+    const result = await scene.run(row.line);
+    const isToldApart = namesGroupB(result) && (result.code !== 0 || row.marksGaps === true);
+    check(result, row.spans ? isToldApart : isComplete(row, result) || isToldApart);
+  });
+});
+
+describe('with a failover midway', () => {
+  inNewScene();
+  const rows = ROWS.map((row, index) => ({ ...row, afterMs: 1 + (index % 8) }));
+  it.each(rows)('$line is complete, or names the replica group', async (row) => {
+    const master = scene.masterOfB!;
+    const cancel = scene.cluster.world.after(row.afterMs, () => void (row.spans && master.kill()));
+    const result = await scene.run(row.line);
+    cancel();
+    if (!master.machine.running) await scene.recover();
+    const isDone = isComplete(row, result);
+    // Later rows need its effect.
+    if (!isDone) await scene.run(row.line);
+    check(result, isDone || (row.spans && namesGroupB(result) && (result.code !== 0 || row.marksGaps === true)));
+  });
+});
+
+describe('without a permission', () => {
+  inNewScene();
+  it.each(ROWS)('$line is complete, or names the denial', async (row) => {
+    const result = await scene.run(row.line, 'nobody');
+    const isDone = isComplete(row, result);
+    // Later rows need its effect.
+    if (!isDone) await scene.run(row.line);
+    check(result, isDone || (result.code !== 0 && /permission|denied|super user/i.test(result.text)));
+  });
+});
+
+describe('for each kind of consumer group', () => {
+  inNewScene(() => scene.must('updateSubGroup -c DefaultCluster -g made'));
+  const rows = GROUP_KINDS.flatMap((group) =>
+    ROWS.filter(({ line }) => line.includes('{group}')).map((row) => ({ ...row, group })),
+  );
+  it.each(rows)('$line is complete for a $group group, or names its kind', async (row) => {
+    const result = await scene.run(scene.fill(row.line, row.group));
+    check(result, isComplete(row, result, row.group) || KIND_NAMES[row.group]?.test(result.text) === true);
+  });
+});
+
+describe('a printed command, without NAMESRV_ADDR', () => {
+  const wordsOf = (line: string): string[] =>
+    (line.match(/'[^']*'|\S+/g) ?? []).slice(1).map((word) => word.replaceAll("'", ''));
+  inNewScene();
+
+  it('of doctor works', async () => {
+    const { text } = await scene.run('doctor --grace-period 0');
+    const [line = ''] = /mqadmin listDeadLetters .*?-n '[^']*'/.exec(text) ?? [];
+    expect(await scene.type(wordsOf(line))).toEqual({ code: 0, text: expect.stringContaining('bad of broker-b') });
+  });
+
+  it('of an error works', async () => {
+    const { text } = await scene.run('consumerProgress -g lite');
+    const [line = ''] = /mqadmin getLiteGroupInfo [^)]*/.exec(text) ?? [];
+    expect(await scene.type(wordsOf(line))).toMatchObject({ code: 0 });
+  });
+
+  it.each(Object.entries(REMEDY_COMMANDS))('of the remedy %s is valid and reaches the cluster', async (_, template) => {
+    const { namesrvAddress, controllerAddress } = scene.cluster;
+    const values: Record<string, string> = {
+      nameServerList: namesrvAddress,
+      controllerList: controllerAddress,
+      cluster: 'DefaultCluster',
+      name: 'broker-b',
+      brokerName: 'broker-b',
+      address: scene.fill('{b}'),
+      group: 'pop',
+      topic: 'orders',
+      queueId: '0',
+    };
+    const command = template
+      .split(' ')
+      .map((word) => word.replace(/\{(\w+)\}/g, (__, name: string) => values[name] ?? '1'));
+    const result = await scene.type(wordsOf(commandLine(locatedCommand(command, namesrvAddress))));
+    check(result, result.code !== ExitCode.USAGE && result.code !== ExitCode.UNREACHABLE);
+  });
+});
+
+describe('the state of a message', () => {
+  inNewScene();
+  const stateOf = async (key: string, user?: string): Promise<string> => {
+    const [{ messageId }] = JSON.parse(await scene.must(`queryMsgByKey -t orders -k ${key} --json`));
+    return (await scene.run(`queryMsgById -t orders -i ${messageId}`, user)).text;
+  };
+
+  it('is known to a team that may not read the system topics', async () => {
+    const resources = 'Topic:orders,Topic:%DLQ%pull,Group:*';
+    await scene.must(`createAcl -c DefaultCluster -s User:nobody -r ${resources} -a Get,List,Sub -d Allow`);
+    await scene.cluster.world.run(30_000);
+    expect(await stateOf('bad', 'nobody')).toMatch(/pull +dead-lettered/);
+    expect(await stateOf('last', 'nobody')).toMatch(/pull +passed.*may not see whether a retry/);
+  });
+
+  it('tells a discarded letter from a waiting one', async () => {
+    expect(await stateOf('bad')).toContain('was moved to the dead-letter queue');
+    await scene.must('discardDeadLetters -g pull --all');
+    expect(await stateOf('bad')).toContain('has been discarded');
+  });
+
+  it('is not found, and fails a command, for an id that no letter has', async () => {
+    for (const command of ['listDeadLetters', 'redriveDeadLetters', 'discardDeadLetters']) {
+      expect(await scene.run(`${command} -g pull -i ABC`)).toEqual({
+        code: 3,
+        text: expect.stringContaining('id ABC'),
+      });
+    }
+  });
+});
+
+describe('an export', () => {
+  inNewScene();
+
+  it('selects tags exactly, although their hash codes are the same', async () => {
+    for (const tag of ['shop-AO', 'shop-B0']) await scene.must(`sendMessage -t spare -p ${tag} -c ${tag}`);
+    expect((await scene.must('exportMessages -t spare -s shop-AO')).match(/"tags":"[^"]*"/g)).toEqual([
+      '"tags":"shop-AO"',
+    ]);
+  });
+});

@@ -109,6 +109,7 @@ export const ROWS: readonly Row[] = [
   refused('resetMasterFlushOffset -b {slave} -o 0', /epoch|not supported/),
   all(`setCommitLogReadAheadMode ${C} -m 0`, ...MASTERS),
   refused('giveUpDamage -b {a} -o 0', /damage|corrupt/),
+  one('giveUpMessages -b broker-a -t orders -g pull', 'gave up'),
   all(`updateColdDataFlowCtrGroupConfig ${C} -g pull -v 1000000`, ...MASTERS),
   all(`removeColdDataFlowCtrGroupConfig ${C} -g pull`, ...MASTERS),
   all(`createUser ${C} -u ann -p password`, ...MASTERS),

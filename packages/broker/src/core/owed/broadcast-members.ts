@@ -242,7 +242,9 @@ export class BroadcastMembers {
   /** Saves who has come or gone without a pull. Forgets those that are away too long, or longest if there are too many. */
   private review(nowMs: number, wallMs: number): void {
     const isHeard = this.heard();
-    const rows = [...this.table.confirmed].filter(([key, row]) => !this.connected.has(key) && this.table.get(key) === row);
+    const rows = [...this.table.confirmed].filter(
+      ([key, row]) => !this.connected.has(key) && this.table.get(key) === row,
+    );
     const moved = rows.filter(([key, { leftMs }]) => isHeard(key) !== (leftMs === undefined));
     const absent = rows.filter(([key, { leftMs }]) => leftMs !== undefined && !isHeard(key));
     const leftMsOf = ([, { leftMs = wallMs }]: [string, Row]): number => leftMs;

@@ -157,7 +157,11 @@ export class NeedSearch {
     const { core } = this;
     if (queueName === TRANS_CHECK_MAX_TIME_TOPIC) {
       // They expire, or one of them would keep all later files for ever.
-      return { kind: 'discarded', group: '', offset: this.queueOffsetAt(queueName, queueId, core.store.unexpiredStart) };
+      return {
+        kind: 'discarded',
+        group: '',
+        offset: this.queueOffsetAt(queueName, queueId, core.store.unexpiredStart),
+      };
     }
     if (core.queues.hasSource(queueName, queueId)) return { kind: 'values', group: '', offset: 0 };
     const hasWaiting = isApplicationTopic(core, queueName) && !this.liteParents.has(queueName);

@@ -48,8 +48,9 @@ export class DeletedMessages {
         if (need.isReceived || need.from >= end) continue;
         const whose = { holder: holderOf(need, queue.topic), isOwed: need.isOwed };
         const key = keyOf(whose);
-        if (!counted.has(key))
-          {losses.getOrInsert(key, { ...whose, count: 0 }).count += Math.min(end, need.to) - need.from;}
+        if (!counted.has(key)) {
+          losses.getOrInsert(key, { ...whose, count: 0 }).count += Math.min(end, need.to) - need.from;
+        }
         counted.add(key);
       }
     });

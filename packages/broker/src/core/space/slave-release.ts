@@ -33,7 +33,11 @@ export class SlaveRelease {
     // An uploaded file is needed again once it has expired, which the master may notice later than this slave.
     const followsMaster = queues.hasArchive && offsets.keptFrom !== undefined && store.fullness < Fullness.SHORT;
     const limit = followsMaster ? (await this.keepWhatItHas(master)).neededFrom : Infinity;
-    return { owedFrom, neededFrom: Math.min(neededFrom, limit), held: { offset: owedFrom, holder: decodeSpaceHolder(holder) } };
+    return {
+      owedFrom,
+      neededFrom: Math.min(neededFrom, limit),
+      held: { offset: owedFrom, holder: decodeSpaceHolder(holder) },
+    };
   }
 
   /** RocketMQ does not tell what is unread, and deletes by its own rule. */

@@ -64,6 +64,7 @@ function requireKnown({ topics, groups, clients, popSubscriptions }: BrokerCore,
 function requireWaiting(core: BrokerCore, topic: string): void {
   if (topic.startsWith(DLQ_PREFIX) || core.queues.hasSource(topic, 0)) return;
   const [reader] = committedGroupsOf(core, topic).current;
-  if (reader !== undefined)
-    {throw invalid(`expected a group, because ${topic} has readers, such as ${reader}; name one`);}
+  if (reader !== undefined) {
+    throw invalid(`expected a group, because ${topic} has readers, such as ${reader}; name one`);
+  }
 }

@@ -239,7 +239,10 @@ export class BroadcastMembers {
       byGroup.getOrInsertComputed(namesOf(key).group, keysOf).has(key);
   }
 
-  /** Saves who has come or gone without a pull. Forgets those that are away too long, or longest if there are too many. */
+  /**
+   * Saves who has come or gone without a pull. Forgets the members that have been away for too long, or for longest if
+   * there are too many.
+   */
   private review(nowMs: number, wallMs: number): void {
     const isHeard = this.heard();
     const rows = [...this.table.confirmed].filter(

@@ -368,6 +368,11 @@ const BEHAVIOR: readonly KnownDifference[] = [
     sequences: [/^(topic|lmq|static) queryOffset code: 0, Java 22$/],
   },
   {
+    what: 'The start that a new group is told counts as its offset',
+    reason: 'Otherwise it would be decided again after a restart, and the messages in between would be skipped.',
+    sequences: [/^static consumeStats \S+\.(consumer|pull)Offset: 0, Java -1$/],
+  },
+  {
     what: 'A transaction check names the message’s own topic and its first offset, and the message has no `WAIT=false`',
     reason:
       'The half message is not stored again for each check. Clients repeat the topic when they answer, and have no permission for RocketMQ’s.',

@@ -80,7 +80,7 @@ it('npm start accepts sends, reports a killed broker, and starts it again on Ent
         / {2}name servers \(for clients\): +\S+/,
         / {2}endpoint \(for 5\.x clients\): +\S+/,
         / {2}controllers \(for operators\): +\S+/,
-        / {2}data and logs: +\S+/,
+        / {2}data and logs: +\S.*/,
         ...['namesrv-0', 'broker-a/1', 'broker-a/2', 'proxy'].map((name) => new RegExp(`  ${name} +\\S+ +pid \\d+`)),
         BLANK,
         /Next: open http:\S+, and kill the master \(broker-a\/\d, pid \d+\) to see a failover\./,

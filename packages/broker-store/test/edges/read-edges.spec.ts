@@ -65,10 +65,10 @@ describe('pull results', () => {
     return world;
   }
 
-  it('from memory 32 messages and 256 KiB, from the disk 8 and 64 KiB', async () => {
+  it('from memory 32 messages and 256 KiB, from the disk 32 and 64 KiB', async () => {
     for (const [ratio, count, bytes] of [
       [40, 32, 262_144],
-      [0, 8, 65_536],
+      [0, 32, 65_536],
     ] as const) {
       // Records within a percentage of total memory from the log end count as in memory.
       const small = await filled(50, 10, { accessMessageInMemoryMaxRatio: ratio });

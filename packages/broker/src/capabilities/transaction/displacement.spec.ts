@@ -30,6 +30,7 @@ function master(count: number, checked: number[], transactionCheckMax?: number, 
   const stored = { status: 'PUT_OK', physicalOffset: 0, endOffset: 1 };
   const store = {
     reads: { attempt: (read: () => unknown) => read() },
+    log: { minOffset: () => 0 },
     queueOffsetAt: () => 0,
     recordAtTrustedOffset: emptyRecord,
     putDerived: () => stored,

@@ -112,7 +112,7 @@ it.each([
       mayPublish: (_user: string, _remote: string, topic: string) => topic !== HALF_TOPIC,
       mayPublishFromSomewhere: () => true,
     },
-    store: { reads, recordAtTrustedOffset: () => record },
+    store: { reads, recordAtTrustedOffset: () => record, log: { minOffset: () => 0 } },
   };
   const service = { leader, isDisplaced: () => false };
   const after = jest.fn().mockImplementationOnce(leader.log.scope.timers.after);
@@ -145,6 +145,7 @@ it('discards transactions no faster than the copies are confirmed', () => {
     acks: { rejection() {} },
     store: {
       reads,
+      log: { minOffset: () => 0 },
       recordAtTrustedOffset: () => record,
       putDerived: () => {
         const physicalOffset = log.end;

@@ -163,7 +163,8 @@ it('doctor and a metric name a master that has the only copy', async () => {
     critical.push(...findings.filter(({ severity }) => severity === 'critical').map(({ kind }) => kind));
   });
   await site.until('doctor ends', 60_000, () => critical.length > 0);
-  expect(critical).toEqual(['master-port-closed']);
+  // The slave that cannot join leaves the master without a successor.
+  expect(critical).toEqual(['master-port-closed', 'replica-behind']);
   const metrics = cluster.controllers.flatMap(({ service }) => service?.metrics() ?? []);
   const samples = metrics.filter(({ name }) => name === 'batonmq_group_master_port_closed').map((one) => one.read());
   expect(samples.flatMap((one) => [...(one as Iterable<unknown>)])).toMatchObject([{ value: 1 }]);

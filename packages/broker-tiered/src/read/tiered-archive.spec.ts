@@ -6,6 +6,7 @@ it('answers a query by key while another topic floods it with queries and reads'
   const archive = new TieredArchive(
     { host: { network: {} }, topics: { isClosed: () => false } } as never,
     { catalog, reader: { chargedTo() {} } } as never,
+    { tieredStoreFileReservedTime: 72 },
   );
   const query = (topic: string) =>
     archive.queryByKey({ topic, key: 'k', maxNum: 1 } as never, 0, new KeyQueryBudget(topic));

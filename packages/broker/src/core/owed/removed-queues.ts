@@ -22,7 +22,7 @@ const widthOf = (counts: Counts): number => Math.max(counts.readQueueNums, count
  * @param before undefined for a new topic
  * @returns the number of read queues to store now
  */
-export function planRemoval(
+function planRemoval(
   before: (Counts & { readonly removal: Removal | undefined }) | undefined,
   wanted: Counts,
   allowsUnread: boolean,

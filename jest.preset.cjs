@@ -14,6 +14,7 @@ const reporters = ['default', [`${__dirname}/tools/ci/skipped-reporter.cjs`, { f
  * CommonJS instead, so that `jest` works however it is started.
  */
 const ES_MODULES = [
+  '@exodus/bytes',
   '@fastify/cookie',
   '@opentelemetry/otlp-grpc-exporter-base',
   '@peculiar',

@@ -4,6 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { inlineDecoder } from './inline-decoder.mjs';
 import { entryPoints, makeExportsPlain } from './plain-exports.mjs';
 
 const ROOT = join(import.meta.dirname, '../..');
@@ -24,6 +25,7 @@ const tsc = (...args) =>
   spawnSync(process.execPath, ['node_modules/typescript-7/bin/tsc', ...args], { stdio: 'inherit' }).status ?? 1;
 process.exitCode = tsc('--build', ...configs);
 entryPoints().forEach(makeExportsPlain);
+inlineDecoder();
 // These import the packages' build output, so they are checked once it is complete.
 if (mode === 'typecheck' && named.length === 0) {
   for (const project of ['tools', 'examples/compose', 'examples/outbox']) {

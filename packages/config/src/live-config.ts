@@ -1,13 +1,13 @@
 import { BatonError, codeOf, HostError, textOf, type Host } from '@batonmq/host';
 import { SyncQueue, type SyncSteps } from '@batonmq/host/internals';
 import { ConfigError } from './config-error';
+import { decodeText } from './decode-text';
 import { type KeySpec } from './key-spec';
 import { listenersOf, rejectForeignHosts, rejectSharedPorts, type Listener } from './listeners';
 import { readConfigText } from './load-config-file';
 import { nearestKey } from './nearest-key';
 import { formatProperties, parseProperties } from './properties';
 import { readConfig, readValue } from './read-config';
-import { decodeText } from './read-text';
 import { replaceProperties } from './replace-properties';
 import { liveKeys, type AnySchema } from './schema';
 import { accessConfig, monitoringConfig, networkConfig } from './schemas';

@@ -1,14 +1,11 @@
 import { codeOf, textOf, type Files } from '@batonmq/host';
-import { decode } from 'whatwg-encoding';
 import { ConfigError } from './config-error';
+import { decodeText } from './decode-text';
 
 /** Stands in decoded text for bytes that were not valid. */
 const REPLACEMENT = '\uFFFD';
 
 export const LINE_END = /\r\n|\n|\r/;
-
-/** Decodes UTF-8, or what a byte order mark names. Invalid bytes are replaced: they are harmless in a comment. */
-export const decodeText = (bytes: Buffer): string => decode(bytes, 'UTF-8');
 
 /**
  * Reads a text file that a user has written. The caller must reject what it uses of the text if that is not

@@ -1,5 +1,6 @@
+import { decodeText } from './decode-text';
 import { formatProperties, parseLines, parseProperties } from './properties';
-import { decodeText, LINE_END } from './read-text';
+import { LINE_END } from './read-text';
 
 const AFTER_EACH_LINE = /(?<=\n|\r(?!\n))/;
 const UTF8_MARK = /^\xef\xbb\xbf/;

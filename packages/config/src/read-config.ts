@@ -1,4 +1,5 @@
 import type { ConfigWarning } from '@batonmq/host';
+import { withDefaultAddress } from '@batonmq/host/internals';
 import { ConfigError } from './config-error';
 import { fullWidthHint } from './full-width';
 import { type KeySpec } from './key-spec';
@@ -121,7 +122,8 @@ export function readConfig(
   }
 
   warnings.push(...unknownKeysWarning(unknownKeys, source));
-  return { values, warnings, hints, reportable, misspelt };
+  const marked = properties.has('brokerIP1') ? values : withDefaultAddress(values);
+  return { values: marked, warnings, hints, reportable, misspelt };
 }
 
 /** The switch of early 5.x proxies often remains in a file that also has the present ones. */

@@ -1,3 +1,4 @@
+import { hasChosenAddress, withDefaultAddress } from '@batonmq/host/internals';
 import { ConfigError } from './config-error';
 import type { KeySpec } from './key-spec';
 import { anyMachine, type Defaults } from './machine-defaults';
@@ -33,7 +34,7 @@ export function readOptions<const S extends readonly AnySchema[]>(
     if (spec === undefined) throw unknownKeyError(key, known, source);
     values[key] = readValue(key, spec, String(value), source).value;
   }
-  return values as ValuesOfAll<S>;
+  return (hasChosenAddress(given) ? values : withDefaultAddress(values)) as ValuesOfAll<S>;
 }
 
 function unknownKeyError(key: string, known: ReadonlyMap<string, KeySpec<unknown>>, source: string): ConfigError {

@@ -93,7 +93,7 @@ describe.each(schemas.map((schema) => [schema.name, schema] as const))('%s', (_n
   it('reads each default back from its text', () => {
     const properties = parseProperties(formatProperties(Object.entries(values)));
     const { values: again, ...said } = readConfig(schema, properties, 'x', machine);
-    expect(again).toEqual(values);
+    expect(Object.entries(again)).toEqual(Object.entries(values));
     expect(said).toEqual(quiet);
   });
 

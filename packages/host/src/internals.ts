@@ -2,6 +2,7 @@
 export { isHostName, listenHost, splitAddresses, type HostAndPort } from './address';
 export { AdmissionGate } from './admission-gate';
 export { admissionScope } from './admission-scope';
+export { hasChosenAddress, withDefaultAddress } from './default-address';
 export { Backoff } from './backoff';
 export { CheckedFile } from './checked-file';
 export { ChurnMap, ChurnSet } from './churn-map';

@@ -19,6 +19,7 @@ export { changeEach } from './change-each';
 export { mergeCoverages } from './cluster-coverage';
 export { mapLimited } from './concurrency';
 export type { Candidate } from './controller-admin';
+export { FINDING_KINDS } from './doctor/finding-kinds';
 export type { LearnerStatus } from './doctor/checks/replicas';
 export { REMEDY_COMMANDS, commandLine } from './doctor/remedy-commands';
 export { isDenied, isRejection, isUnsupported } from './errors';

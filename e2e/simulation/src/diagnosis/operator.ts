@@ -3,6 +3,7 @@ import type { Broker } from '@batonmq/broker';
 import { BROKER_NAME, type SimulatedNode } from '@batonmq/testing';
 import type { Environment } from '../scenario/environment';
 import { recoveryLimitMs } from '../scenario/time-limits';
+import { isAboutOutage } from './is-about-outage';
 import { OperatorMachine, summaryOf } from './operator-machine';
 
 const RETRY_MS = 2000;
@@ -39,9 +40,7 @@ export class Operator {
     let deadlineMs = world.now() + recoveryLimitMs(environment.timeouts);
     while (!(await machine.send(BROKER_NAME))) {
       const findings = await machine.doctor();
-      const critical = findings.filter(
-        ({ severity, values }) => severity === 'critical' && values['name'] === BROKER_NAME,
-      );
+      const critical = findings.filter(isAboutOutage).filter(({ values }) => values['name'] === BROKER_NAME);
       if (critical.some(({ kind }) => kind === 'too-few-copies')) this.addReplica();
       const next = critical.find(changeOf);
       if (next !== undefined && applied.length < MAX_REMEDIES) {

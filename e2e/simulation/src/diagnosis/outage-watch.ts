@@ -1,4 +1,5 @@
 import type { Environment } from '../scenario/environment';
+import { isAboutOutage } from './is-about-outage';
 import { summaryOf, type OperatorMachine } from './operator-machine';
 
 /** The outage after which `doctor` must report it. */
@@ -52,9 +53,9 @@ export class OutageWatch {
     const { environment, machine } = this;
     const findings = await machine.doctor();
     // Without name servers, a client finds the master of no group, and `doctor` cannot tell which ones still serve.
-    const isReported = findings.some(
-      ({ severity, kind, what }) => severity === 'critical' && (what.includes(group) || kind === 'name-servers-down'),
-    );
+    const isReported = findings
+      .filter(isAboutOutage)
+      .some(({ kind, what }) => what.includes(group) || kind === 'name-servers-down');
     // The outage may have ended while `doctor` ran. The first send after it can still meet a broken connection.
     if (!isReported && !(await machine.send(group)) && !(await machine.send(group))) {
       environment.fail(`silent outage: ${group} acknowledges no sends, but doctor reports ${summaryOf(findings)}`);

@@ -13,6 +13,13 @@ afterEach(() => jest.restoreAllMocks());
 
 it.each<[string, Mutation, RegExp]>([
   ['knows neither the cause nor the symptom of a missing master', ofMissingMaster(() => []), /^silent outage/],
+  [
+    'takes a missing master for a missing successor',
+    ofMissingMaster((finding) => [
+      { ...finding, kind: 'replica-down', symptoms: [{ ...finding, kind: 'no-successor', symptoms: [] }] },
+    ]),
+    /^silent outage/,
+  ],
   ['gives no command', ofMissingMaster((finding) => [{ ...finding, commands: [] }]), /^no remedy restores service/],
   [
     'understates a loss',

@@ -198,9 +198,7 @@ interopSuite(
       await shop.reports('consumed', [...named('consumed', 8), 'retry', 'delayed', 'payment', 'before', 'after']);
 
       const redrive = 'mqadmin redriveDeadLetters -g fragile';
-      expect(await machines.run(3, `${redrive} || true`)).toContain(
-        "updateTopicPerm -c <cluster> -t '%DLQ%fragile' -p 6",
-      );
+      expect(await machines.run(3, `${redrive} || true`)).toMatch(/updateTopicPerm -b \S+ -t '%DLQ%fragile' -p 6 -n /);
       await machines.run(3, "mqadmin updateTopicPerm -c DefaultCluster -t '%DLQ%fragile' -p 6");
       await machines.until(redrive, /redrove 1 dead letter/);
       await shop.reports('consumed', ['poison']);

@@ -4,6 +4,7 @@ import { DEFAULT_TOPIC } from '@batonmq/message';
 import { Requests, readDiagnostics } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import type { AdminRpc } from './admin-rpc';
+import { suggestedCommand } from './doctor/with-name-servers';
 import { releaseOf, type Release } from './release';
 
 /** The brokers and clusters registered with a name server. */
@@ -137,7 +138,7 @@ export async function findBrokers(rpc: AdminRpc, selector: BrokerSelector, topic
   if (brokers.length === 0) {
     const which = rpc.cluster ? `broker of the cluster ${rpc.cluster}` : 'broker';
     throw new ClientError('NOT_FOUND', `no ${which} is registered with the name server`, {
-      hint: 'run mqadmin doctor',
+      hint: `run ${suggestedCommand(['doctor'], rpc.session.nameServers.all)}`,
     });
   }
   if (selected.length === 0) {

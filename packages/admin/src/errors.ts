@@ -1,5 +1,4 @@
-import { shellQuoted } from '@batonmq/host/internals';
-import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
+import { responseCodeOf } from '@batonmq/cluster-client';
 import { ResponseCode } from '@batonmq/remoting';
 
 /** Whether a server rejected the signature, or the user lacks a permission. */
@@ -32,9 +31,3 @@ export async function unlessUnsupported<T>(response: Promise<T>): Promise<T | un
     throw error;
   }
 }
-
-/** The error for messages that exist, but that their topic's `perm` keeps from being read. */
-export const notReadable = (topic: string, brokerName: string): ClientError =>
-  new ClientError('BAD_OPTION', `the topic ${topic} has no read permission on ${brokerName}`, {
-    hint: `grant it with: mqadmin updateTopicPerm -c <cluster> -t ${shellQuoted(topic)} -p 6`,
-  });

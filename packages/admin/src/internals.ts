@@ -55,4 +55,4 @@ export { exportUsers, importUsers, type UserExport } from './user-tables/move-us
 export { withoutIneffectiveEntries } from './user-tables/ineffective-policies';
 export { mayHave } from './may-have';
 export { clustersThatMayHave, unreadGroups } from './reading/unread-groups';
-export { locatedCommand } from './doctor/with-name-servers';
+export { locatedCommand, suggestedCommand } from './doctor/with-name-servers';

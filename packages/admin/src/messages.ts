@@ -35,7 +35,8 @@ import { sleep } from '@batonmq/host/internals';
 import { limitOf } from '@batonmq/remoting/internals';
 import type { AdminRpc } from './admin-rpc';
 import { clusterInfo, locationsOf } from './cluster';
-import { isDenied, notReadable } from './errors';
+import { isDenied } from './errors';
+import { notReadable } from './not-readable';
 import { HOLDING_TOPICS, isHeldFor, isRecall, newestFirst } from './held-messages';
 import { tracesOf, type Trace } from './traces';
 import { GRPC_PRODUCER_MARK, queueOfOrderKey } from './queue-of-key';
@@ -195,7 +196,8 @@ export class MessageAdmin {
   async requireReadable(topic: string): Promise<void> {
     const { queues } = await this.rpc.session.routes.refresh(topic);
     const [first] = queues;
-    if (first !== undefined && !queues.some(canRead)) throw notReadable(topic, first.brokerName);
+    if (first !== undefined && !queues.some(canRead))
+      throw await notReadable(this.rpc.session, topic, first.brokerName);
   }
 
   /** Lists the readable queues with their offset ranges. @param except broker names that are not asked */

@@ -167,6 +167,7 @@ export class Controller implements Lifecycle {
     );
     this.adoption = new Adoption(host, {
       ...this.shared(),
+      ownAddress: this.address,
       enabled: () => this.configuration.current.enableAdoptBrokers,
     });
 
@@ -332,6 +333,7 @@ export class Controller implements Lifecycle {
       executor,
       probe,
       adoption,
+      ownAddress: this.address,
       unlisted: this.unlisted,
       client,
       allowsUncleanElections,

@@ -52,6 +52,7 @@ export class TestShell extends VirtualTime {
   readonly adoption: Adoption;
   readonly isBehindNat = jest.fn(() => false);
   readonly allowsUncleanElections = jest.fn(() => false);
+  readonly ownAddress = '10.0.0.9:9878';
   readonly isOnlyVoter = () => false;
   readonly leadership = () => (this.scope.hasEnded ? undefined : this.scope);
   readonly table: RequestTable;
@@ -60,7 +61,11 @@ export class TestShell extends VirtualTime {
   constructor(...groups: ReplicaGroupState[]) {
     super();
     this.machine.restore(snapshotOf(...groups));
-    this.adoption = new Adoption(this.host, { ...this.deps, enabled: this.enableAdoptBrokers });
+    this.adoption = new Adoption(this.host, {
+      ...this.deps,
+      ownAddress: this.ownAddress,
+      enabled: this.enableAdoptBrokers,
+    });
 
     const handle = (code: number, handler: RequestHandler): void => void this.handlers.set(code, handler);
     this.table = new RequestTable({ handle } as Pick<RemotingServer, 'handle'>, this.host.clock, this.counters);

@@ -68,7 +68,7 @@ export async function restoreCommand(args: string[], capabilities: readonly Capa
     };
     const report = await restoreGroup(host, options);
     printReport(report);
-    if (report.lacksUsers) printUserRecovery(shellWord(brokerAddresses(config).address));
+    if (report.lacksUsers) printUserRecovery(brokerAddresses(config).address, config.namesrvAddr);
     return 0;
   } catch (error) {
     const code = codeOf(error);
@@ -92,8 +92,8 @@ function printReport({ history, remoteStart, localStart, end, metadataMs, missin
   print('`mqadmin electMaster --unclean`. Then start the other replicas with empty stores, and restart the consumers.');
 }
 
-/** @param broker its address, as a word for a shell */
-function printUserRecovery(broker: string): void {
+function printUserRecovery(address: string, nameServers: string | undefined): void {
+  const broker = [address, ...(nameServers ? ['-n', nameServers] : [])].map(shellWord).join(' ');
   print('');
   print('WARNING: no users were restored, so this group will deny applications. Once this broker is master, bring the');
   print('users back. Sign with the cluster credentials, in MQADMIN_ACCESS_KEY and MQADMIN_SECRET_KEY.');

@@ -2,6 +2,7 @@ import { text } from '../../support/client-fixture';
 import { fillingDisk } from './filling-disk';
 
 const GIVE_UP = 'mqadmin giveUpMessages -b broker-a -t orders -g billing';
+const RELEASE = `${GIVE_UP} -n 10.0.0.1:9876`;
 
 it('names the holder and its remedy before sends stop, in the rejection, and in a metric', async () => {
   const at = await fillingDisk({ brokers: 2 });
@@ -18,7 +19,7 @@ it('names the holder and its remedy before sends stop, in the rejection, and in 
   at.fillTo(77);
   await at.pass();
   expect(await at.holders()).toMatchObject([{ kind: 'space-held-by-group', remedy: expect.stringContaining(GIVE_UP) }]);
-  expect(held()).toMatchObject([{ labels: { consumer_group: 'billing', topic: 'orders', release: GIVE_UP } }]);
+  expect(held()).toMatchObject([{ labels: { consumer_group: 'billing', topic: 'orders', release: RELEASE } }]);
   expect(await at.rejection()).toBe('');
 
   at.fillTo(92);

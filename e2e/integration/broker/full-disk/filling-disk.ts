@@ -53,7 +53,8 @@ export async function fillingDisk(options: Parameters<typeof clientFixture>[0] =
 
   /** Does what the command in the rejection of a send does. @returns that command */
   async function followAdvice(): Promise<string> {
-    const [command = ''] = /mqadmin giveUpMessages -b broker-a( -[\w-]+ [\w%'-]+)+/.exec(await rejection()) ?? [];
+    const [command = ''] =
+      /mqadmin giveUpMessages -b broker-a( -[\w-]+ [\w%'-]+)+(?= -n )/.exec(await rejection()) ?? [];
     const words = command.replaceAll("'", '').split(' ');
     const valueOf = (flag: string) => (words.includes(flag) ? words[words.indexOf(flag) + 1] : undefined);
     const pending = valueOf('--pending');

@@ -13,7 +13,7 @@ import { ClientError, canRead } from '@batonmq/cluster-client';
 import { codeOf } from '@batonmq/host';
 import { DLQ_PREFIX } from '@batonmq/message';
 import { TOOLS_GROUP } from '@batonmq/protocol';
-import { notReadable } from '../errors';
+import { notReadable } from '../not-readable';
 import type { GroupAdmin } from '../groups';
 import type { KeySearch, MessageAdmin, QueueRange } from '../messages';
 import { nowhere, savedBy, toGroup, toTopic, type Destination } from './destinations';
@@ -96,7 +96,7 @@ export class DeadLetterAdmin {
     for (const range of ranges.filter(({ isReadable }) => isReadable)) {
       for await (const letter of this.lettersOf(range)) if (isSelected(letter)) yield letter;
     }
-    requireReadable(ranges);
+    await requireReadable(this.session, ranges);
   }
 
   /**
@@ -141,7 +141,7 @@ export class DeadLetterAdmin {
         await this.handleQueue(job, range);
         if (job.handled === job.max) return job.handled;
       }
-      requireReadable(ranges);
+      await requireReadable(this.session, ranges);
       return job.handled;
     } finally {
       release?.();
@@ -239,9 +239,9 @@ export class DeadLetterAdmin {
   }
 }
 
-function requireReadable(ranges: readonly Waiting[]): void {
+async function requireReadable(session: Session, ranges: readonly Waiting[]): Promise<void> {
   const hidden = ranges.find(({ isReadable, minOffset, maxOffset }) => !isReadable && maxOffset > minOffset);
-  if (hidden !== undefined) throw notReadable(hidden.topic, hidden.brokerName);
+  if (hidden !== undefined) throw await notReadable(session, hidden.topic, hidden.brokerName);
 }
 
 /** A misspelt condition would select every letter. */

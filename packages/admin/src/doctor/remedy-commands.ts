@@ -18,6 +18,7 @@ export const REMEDY_COMMANDS = {
   $listDamage: 'listDamage -b {address}',
   $haStatus: 'haStatus -b {address}',
   $brokerStatus: 'brokerStatus -b {address}',
+  $probe: 'doctor --probe',
   $topicList: 'topicList',
   $createGroup: 'updateSubGroup -b {address} -g {group}',
   $groupConfig: 'getConsumerConfig -g {group}',

@@ -7,6 +7,10 @@ export const locatedCommand = (command: readonly string[], nameServerList: strin
     ? command
     : [...command, '-n', nameServerList];
 
+/** A command for a POSIX shell that works as it is printed. */
+export const suggestedCommand = (command: readonly string[], nameServers: readonly string[]): string =>
+  commandLine(locatedCommand(command, nameServers.join(';')));
+
 /** Applies {@link locatedCommand} to each command of a finding, also in its texts. */
 export function withNameServers(finding: Finding, nameServerList: string): Finding {
   const commands = finding.commands.map((command) => locatedCommand(command, nameServerList));

@@ -4,11 +4,15 @@ import { t } from '../i18n';
 import { splitCommands } from '../split-commands';
 import { toast } from './toast';
 
-/** A text whose `mqadmin` commands are shown as code, each with a button that copies it. See `splitCommands`. */
+/**
+ * A text whose `mqadmin` commands are shown as code. See `splitCommands`.
+ * @param known the complete ones, which get a button that copies them; one that is only mentioned would not run
+ */
 export function WithCommands({ text, known }: { text: string; known: readonly string[] }) {
-  return splitCommands(text, known).map((part, at) =>
-    part.isCommand ? <Command key={at} line={part.text} /> : <Fragment key={at}>{part.text}</Fragment>,
-  );
+  return splitCommands(text, known).map((part, at) => {
+    if (!part.isCommand) return <Fragment key={at}>{part.text}</Fragment>;
+    return known.includes(part.text) ? <Command key={at} line={part.text} /> : <code key={at}>{part.text}</code>;
+  });
 }
 
 function Command({ line }: { line: string }) {

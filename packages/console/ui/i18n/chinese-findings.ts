@@ -208,7 +208,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'sends-failing': [
     '发往 {name} 的消息已持续失败 {seconds} 秒（{address} 上 {count} 次尝试，含重试；最近一次为 {code}）',
     '生产者会改用其他副本组；没有其他副本组时发送失败',
-    '查看生产者的错误和 {address} 的日志；mqadmin doctor --probe 可试发一条消息',
+    '查看生产者的错误和 {address} 的日志；{$probe} 可试发一条消息',
   ],
   'sends-rejected': [
     '{name} 的主节点 {address} 拒绝发送：{problem}',
@@ -390,7 +390,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'symptoms-unknown': [
     '{addresses} 上被拒绝或缓慢的请求、等待中的刷盘、增长的堆积和重复投递的消息',
     'RocketMQ 的 Broker 不报告这些信息',
-    'mqadmin doctor --probe 可试发一条消息',
+    '{$probe} 可试发一条消息',
   ],
   'inventory-unknown': ['完全停止的副本组', '没有 Controller 列出副本组', '用 mqadmin doctor -b 指定它们'],
   'releases-mixed': [

@@ -1,5 +1,4 @@
 import { errorFields, type Fields, type FixedText, type Host, type Scope } from '@batonmq/host';
-import { shellWord } from '@batonmq/host/internals';
 import { LRUCache } from '@batonmq/host/lru-cache';
 import { compareLogs } from '../core/compare-logs';
 import { MAX_LISTED } from '../core/election-record';
@@ -8,12 +7,15 @@ import type { ControllerStateMachine } from '../core/state-machine';
 import type { BrokerLiveness } from './broker-liveness';
 import type { BrokerProbe, BrokerTopology, ProbeResult } from './broker-probe';
 import type { CommandExecutor } from './command-executor';
+import { uncleanElection } from './unclean-election';
 
 export interface AdoptionDeps {
   readonly machine: ControllerStateMachine;
   readonly liveness: BrokerLiveness;
   readonly executor: CommandExecutor;
   readonly probe: BrokerProbe;
+  /** Where operators reach this controller. */
+  readonly ownAddress: string;
   /** enableAdoptBrokers */
   readonly enabled: () => boolean;
 }
@@ -119,7 +121,7 @@ export class Adoption {
     const found = logs
       .slice(0, MAX_LISTED)
       .map((one) => `broker ${one.brokerId} (epoch ${one.epoch}, offset ${one.maxOffset})`);
-    const remedy = `mqadmin electMaster -a <controllers> -c ${shellWord(best.clusterName)} -bn ${shellWord(brokerName)} -b ${best.brokerId} --unclean`;
+    const remedy = uncleanElection(this.deps.ownAddress, { ...best, brokerName });
     const advice = this.isAllowed(brokerName) ? 'start its other replicas' : ENABLE_HINT;
     return `${brokerName} is not adopted yet, but has logs on ${found.join(', ')}; ${advice}; or, if no other store is left, run ${remedy}`;
   }

@@ -50,7 +50,8 @@ describe('a broker that requests an election', () => {
     shell.hear([2], restarted(50));
     shell.hear([3], { acknowledgedOffset: 100 });
 
-    expect(await ask(2)).toMatchObject({ code: FAILED, remark: expect.stringContaining('-b 3 --unclean') });
+    const remark = expect.stringMatching(/mqadmin electMaster -a 10.0.0.9:9878 -c \w+ -bn \S+ -b 3 --unclean$/);
+    expect(await ask(2)).toMatchObject({ code: FAILED, remark });
   });
 
   it.each([

@@ -1,5 +1,4 @@
 import type { Scope } from '@batonmq/host';
-import { shellWord } from '@batonmq/host/internals';
 import type { Requests } from '@batonmq/protocol';
 import { ResponseCode, type Peer, type RemotingClient, type RequestHeader } from '@batonmq/remoting';
 import type { Outcome } from '../core/decision';
@@ -16,11 +15,14 @@ import type { ControllerCounters } from './counters';
 import { isUnreachable, type ReachabilityDeps } from './is-unreachable';
 import { requestMasterTransfer, type TransferResult } from './master-transfer';
 import { objectionToMissingFiles } from './missing-files';
+import { uncleanElection } from './unclean-election';
 
 export interface ElectionDeps extends ReachabilityDeps {
   readonly liveness: BrokerLiveness;
   readonly adoption: Adoption;
   readonly client: Pick<RemotingClient, 'invoke'>;
+  /** Where operators reach this controller. */
+  readonly ownAddress: string;
   /** enableElectUncleanMaster */
   readonly allowsUncleanElections: () => boolean;
   /** The scope of this controller's term as leader; undefined on a follower. */
@@ -86,7 +88,7 @@ export class ElectionRequests {
     const [stale] = staleReplicas;
     const hasFailed = outcome.code === ResponseCode.CONTROLLER_ELECT_MASTER_FAILED;
     if (!hasFailed || group === undefined || stale === undefined) return outcome;
-    return { ...outcome, remark: `${outcome.remark}; ${staleReplicaAdvice(group, stale)}` };
+    return { ...outcome, remark: `${outcome.remark}; ${staleReplicaAdvice(this.deps.ownAddress, group, stale)}` };
   }
 
   /**
@@ -169,8 +171,8 @@ export class ElectionRequests {
 
 const electionFailed = (remark: string): Outcome => ({ code: ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, remark });
 
-function staleReplicaAdvice(group: ReplicaGroupState, { brokerId, aheadId }: StaleReplica): string {
+function staleReplicaAdvice(controller: string, group: ReplicaGroupState, { brokerId, aheadId }: StaleReplica): string {
   const reason = `replica ${brokerId} lacks acknowledged messages that replica ${aheadId} has`;
-  const remedy = `mqadmin electMaster -a <controllers> -c ${shellWord(group.clusterName)} -bn ${shellWord(group.brokerName)} -b ${aheadId} --unclean`;
+  const remedy = uncleanElection(controller, { ...group, brokerId: aheadId });
   return `${reason}: to keep them, run ${remedy}`;
 }

@@ -1,4 +1,5 @@
 import type { ClusterReport, DoctorReport, Finding, ReleaseUse } from '@batonmq/admin';
+import { suggestedCommand } from '@batonmq/admin/internals';
 import { text, integerOr, flag, list } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { counted } from '../output/counted';
@@ -30,7 +31,8 @@ export const doctor = subcommand({
       failOn,
     });
     if (onlyCluster !== undefined && reports[0]?.checked.replicaGroups === 0) {
-      printNote(`mqadmin: found no broker of the cluster ${onlyCluster} (mqadmin clusterList shows the clusters)`);
+      const listing = suggestedCommand(['clusterList'], admin.nameServers.addresses);
+      printNote(`mqadmin: found no broker of the cluster ${onlyCluster} (${listing} shows the clusters)`);
     }
     return {
       json: reports.flatMap((report) => entriesOf(report).map((entry) => ({ cluster: report.cluster, ...entry }))),

@@ -1,6 +1,12 @@
 import { ClientError } from '@batonmq/admin';
-import { DLQ_PREFIX, LMQ_PREFIX, TRANS_CHECK_MAX_TIME_TOPIC, isUnsupported, type Owed } from '@batonmq/admin/internals';
-import { shellQuoted, shellWord } from '@batonmq/host/internals';
+import {
+  DLQ_PREFIX,
+  LMQ_PREFIX,
+  TRANS_CHECK_MAX_TIME_TOPIC,
+  isUnsupported,
+  suggestedCommand,
+  type Owed,
+} from '@batonmq/admin/internals';
 import { requiredText } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { counted } from '../output/counted';
@@ -16,7 +22,7 @@ export const isDrained = subcommand({
         cause,
       });
     });
-    const obstacles = [...waitsOf(owed), ...lossesOf(owed, address)];
+    const obstacles = [...waitsOf(owed), ...lossesOf(owed, address, admin.nameServers.addresses)];
     const isEmpty = obstacles.length === 0;
     const verdict = `the replica group of ${address} is ${isEmpty ? 'drained' : 'not drained'}`;
     return {
@@ -35,23 +41,24 @@ const waitsOf = ({ backlogs, pending }: Owed): string[] => [
 ];
 
 /** What does not go away by waiting. Each line ends with the command that accepts the loss. */
-function lossesOf(owed: Owed, address: string): string[] {
+function lossesOf(owed: Owed, address: string, nameServers: readonly string[]): string[] {
+  const command = (...words: string[]): string => suggestedCommand(words, nameServers);
   const lost = (what: string, topic: string, group?: string): string => {
-    const named = shellWord(topic.startsWith(LMQ_PREFIX) ? LMQ_PREFIX : topic);
-    const whose = group === undefined ? `-t ${named}` : `-t ${named} -g ${shellWord(group)}`;
-    return `will be lost: ${what}; to give them up: mqadmin giveUpMessages -b ${shellWord(address)} ${whose}`;
+    const named = topic.startsWith(LMQ_PREFIX) ? LMQ_PREFIX : topic;
+    const whose = group === undefined ? ['-t', named] : ['-t', named, '-g', group];
+    return `will be lost: ${what}; to give them up: ${command('giveUpMessages', '-b', address, ...whose)}`;
   };
   const discarded = owed.discardedTransactions === 0 ? [] : [owed.discardedTransactions];
   return [
     ...owed.deadLetters.map(({ group, count }) =>
       lost(
-        `${counted(count, 'dead letter')} of the group ${group}; deliver them with mqadmin redriveDeadLetters -g ${shellQuoted(group)}, or save them with mqadmin exportDeadLetters -g ${shellQuoted(group)}`,
+        `${counted(count, 'dead letter')} of the group ${group}; deliver them with ${command('redriveDeadLetters', '-g', group)}, or save them with ${command('exportDeadLetters', '-g', group)}`,
         DLQ_PREFIX + group,
       ),
     ),
     ...discarded.map((count) =>
       lost(
-        `${counted(count, 'discarded transaction')}; save them with mqadmin exportMessages -t ${TRANS_CHECK_MAX_TIME_TOPIC}`,
+        `${counted(count, 'discarded transaction')}; save them with ${command('exportMessages', '-t', TRANS_CHECK_MAX_TIME_TOPIC)}`,
         TRANS_CHECK_MAX_TIME_TOPIC,
       ),
     ),

@@ -1,5 +1,5 @@
 import { ClientError, type Admin } from '@batonmq/admin';
-import { commandLine, mapLimited } from '@batonmq/admin/internals';
+import { mapLimited, suggestedCommand } from '@batonmq/admin/internals';
 
 /**
  * A lite group has neither heartbeats nor offsets in queues, so it would look offline and without a backlog.
@@ -13,8 +13,8 @@ export async function refuseLiteGroup(admin: Admin, group: string): Promise<void
   );
   const parent = configs.map((config) => config?.attributes?.['lite.bind.topic']).find(Boolean);
   if (parent === undefined) return;
-  const command = ['getLiteGroupInfo', '-p', parent, '-g', group, '-n', admin.nameServers.addresses.join(';')];
+  const command = ['getLiteGroupInfo', '-p', parent, '-g', group];
   throw new ClientError('BAD_OPTION', `${group} is a lite group`, {
-    hint: `its consumers and its lag are shown by ${commandLine(command)}`,
+    hint: `its consumers and its lag are shown by ${suggestedCommand(command, admin.nameServers.addresses)}`,
   });
 }

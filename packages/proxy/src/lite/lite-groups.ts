@@ -32,7 +32,7 @@ export async function requireLiteGroup(
     throw new StatusError('ILLEGAL_TOPIC', `the group ${name} is bound to ${lite.parent}, not to ${topic}`);
   }
   throw new StatusError('ILLEGAL_CONSUMER_GROUP', `${name} is not a lite group`, {
-    hint: `mqadmin updateSubGroup ... -g ${shellWord(name)} --attributes +lite.bind.topic=${shellWord(topic)}`,
+    hint: `mqadmin updateSubGroup -n <name servers> -c <cluster> -g ${shellWord(name)} --attributes +lite.bind.topic=${shellWord(topic)}`,
   });
 }
 

@@ -179,7 +179,7 @@ function checkTypes(topic: string, messages: readonly OutgoingMessage[], types: 
   throw new StatusError(
     'MESSAGE_PROPERTY_CONFLICT_WITH_TYPE',
     `the topic ${topic} takes ${types.map(nameOf).join(', ')}, and this message is ${name}`,
-    { hint: `mqadmin updateTopic ... -t ${shellWord(topic)} -a +message.type=${name}` },
+    { hint: `mqadmin updateTopic -n <name servers> -c <cluster> -t ${shellWord(topic)} -a +message.type=${name}` },
   );
 }
 

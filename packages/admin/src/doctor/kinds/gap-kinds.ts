@@ -12,7 +12,7 @@ export const GAP_KINDS = {
     section: 'what-was-not-checked',
     what: 'rejected and slow requests, waiting syncs, growing lag and repeated messages at {addresses}',
     why: "RocketMQ's brokers do not report them",
-    remedy: 'mqadmin doctor --probe tries a send',
+    remedy: '{$probe} tries a send',
   },
   'replication-unknown': {
     severity: 'minor',

@@ -5,7 +5,7 @@ export const SYMPTOM_KINDS = {
     section: 'failing-sends',
     what: 'sends to {name} have been failing for {seconds} s ({count} {count|attempt|attempts} at {address}, retries included; the last with {code})',
     why: 'producers use other groups, or fail if there are none',
-    remedy: 'read the error of a producer and the log of {address}; mqadmin doctor --probe tries a send',
+    remedy: 'read the error of a producer and the log of {address}; {$probe} tries a send',
   },
   'sends-rejected': {
     severity: 'critical',

@@ -3,8 +3,8 @@ import type { MessageStore } from '@batonmq/broker-store';
 import { systemMarkOf } from '@batonmq/broker-store/internals';
 import { brokerAddresses } from '@batonmq/config';
 import { textOf, type Host } from '@batonmq/host';
-import { shellWord } from '@batonmq/host/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
+import { adminCommand } from '../admin-command';
 import type { BrokerRole } from '../role/role';
 import type { BrokerSettings } from '../settings';
 import type { Metadata } from './metadata';
@@ -201,6 +201,14 @@ const TIMED_OUT = 'not all in-sync replicas have it yet';
 const tooFewInSync = (config: BrokerSettings, members: number): string =>
   `the change is rejected, because the in-sync replicas are not enough (IN_SYNC_REPLICAS_NOT_ENOUGH): ` +
   `${config.brokerName} has ${members} and needs ${config.minInSyncReplicas}; start a replica, or accept fewer copies with ` +
-  `mqadmin updateBrokerConfig -b ${shellWord(brokerAddresses(config).address)} -k minInSyncReplicas -v ${members}`;
+  adminCommand(config, [
+    'updateBrokerConfig',
+    '-b',
+    brokerAddresses(config).address,
+    '-k',
+    'minInSyncReplicas',
+    '-v',
+    String(members),
+  ]);
 
 const rejected = (remark: string): RequestRejected => new RequestRejected(ResponseCode.SYSTEM_ERROR, remark);

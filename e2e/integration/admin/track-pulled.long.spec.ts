@@ -91,6 +91,32 @@ it('does not call a message consumed that a late start or a reset has skipped', 
   expect(new Set(Object.values(await where(next)))).toEqual(new Set(['passed/committed']));
 });
 
+it('does not call a message skipped for a reset backwards, unless it was skipped before', async () => {
+  const { admin, client, consume, order, where, run, pass } = await trackingFixture();
+  await consume({}, succeed);
+  await run((await consume({ group: 'moved' }, succeed)).stop());
+  const early = await order();
+  await run((await run(admin.offsets.planReset('moved', 'orders', 'end'))).apply());
+  await consume({ group: 'moved' }, succeed);
+  await consume({ group: 'last', from: 'last' }, succeed);
+  await pass(30_000);
+  const processed = await order();
+  const resetTime = Math.floor(client.host.clock.wallMs());
+  await pass(1000);
+  const repeated = await order();
+
+  for (const group of ['billing', 'moved', 'last']) {
+    await run((await run(admin.offsets.planReset(group, 'orders', resetTime))).apply());
+  }
+  await pass(30_000);
+
+  const [passed, skipped] = ['passed/committed', 'unknown/skipped'];
+  expect(await where(early)).toEqual({ billing: passed, moved: skipped, last: skipped });
+  for (const id of [processed, repeated]) {
+    expect(await where(id)).toEqual({ billing: passed, moved: passed, last: passed });
+  }
+});
+
 it('does not call a message consumed once the evidence against that is gone', async () => {
   const { cluster, admin, consume, order, where, run, pass } = await trackingFixture();
   const id = await order();

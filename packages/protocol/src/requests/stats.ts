@@ -146,7 +146,7 @@ export const GetBrokerConsumeStats = defineRequest({
 
 /**
  * BatonMQ extension: what a group's offset does not tell about a message that it has passed. `mayBeSkipped` is true if
- * the group was reset to a later offset, or has started at one. With `withPop`, the broker also searches its
+ * the group was reset forwards past it, or has started after it. With `withPop`, the broker also searches its
  * checkpoints: the message is `in-flight`, was `delivered` and is no longer in flight, or has `none`.
  */
 export const GetDeliveryFacts = defineRequest({

@@ -48,9 +48,11 @@ export interface OffsetReset {
   readonly offset: number;
   /** The commit log offset of the reset. State derived from records below it is obsolete. */
   readonly logOffset: number;
+  /** Set if it moved the offset backwards, and so skipped nothing: the offset below which earlier resets have. */
+  readonly skippedEarlier?: number;
 }
 
-export type StartOffset = Omit<OffsetReset, 'logOffset'>;
+export type StartOffset = Omit<OffsetReset, 'logOffset' | 'skippedEarlier'>;
 
 export const resetKey = (topic: string, group: string, queueId: number): string => `${topic}@${group}@${queueId}`;
 
@@ -170,10 +172,14 @@ export class ConsumerOffsets {
     else this.starts.delete(key);
   }
 
-  /** The offset below which the group may have skipped messages, by its last reset or its start, if one is known. */
+  /** The offset below which the group may have skipped messages, by its resets or its start, if one is known. */
   skippedBelow(topic: string, group: string, queueId: number): number | undefined {
     const key = resetKey(topic, group, queueId);
-    return this.resets.get(key)?.offset ?? this.starts.get(key);
+    const reset = this.resets.get(key);
+    const start = this.starts.get(key);
+    if (reset === undefined) return start;
+    const skipped = reset.skippedEarlier ?? reset.offset;
+    return skipped > 0 ? skipped : start && Math.min(start, reset.offset);
   }
 
   /** Applies a confirmed start offset, unless the group already has an offset. */

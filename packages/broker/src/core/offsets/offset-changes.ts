@@ -107,7 +107,7 @@ export class OffsetChanges {
    * @param isPending whether commits are ignored until the consumer's next pull
    * @throws RequestRejected if the change is not confirmed
    */
-  reset(targets: readonly Omit<OffsetReset, 'logOffset'>[], isPending: boolean): Promise<void> {
+  reset(targets: readonly StartOffset[], isPending: boolean): Promise<void> {
     return this.deps.metadataLog.commit(this.resetChanges(targets, isPending));
   }
 
@@ -128,8 +128,21 @@ export class OffsetChanges {
   private resetChanges(targets: readonly StartOffset[], isPending: boolean): MetadataChange[] {
     const logOffset = this.deps.metadataLog.nextOffset;
     return targets.map((one) =>
-      this.resets.change(resetKey(one.topic, one.group, one.queueId), { ...one, logOffset, isPending }),
+      this.resets.change(resetKey(one.topic, one.group, one.queueId), {
+        ...one,
+        ...this.earlierSkip(one),
+        logOffset,
+        isPending,
+      }),
     );
+  }
+
+  /** The master records the direction, because the offsets of a slave or of a replayed log may be others. */
+  private earlierSkip({ topic, group, queueId, offset }: StartOffset): Pick<OffsetReset, 'skippedEarlier'> {
+    const isBackwards = offset > 0 && offset <= (this.deps.offsets.query(topic, group, queueId) ?? 0);
+    if (!isBackwards) return {};
+    const previous = this.resets.get(resetKey(topic, group, queueId));
+    return { skippedEarlier: Math.min(offset, previous?.skippedEarlier ?? previous?.offset ?? 0) };
   }
 
   /**

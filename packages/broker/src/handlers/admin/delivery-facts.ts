@@ -22,7 +22,8 @@ export function routeDeliveryFacts(core: BrokerCore): LifecycleHooks {
     const logOffset = await store.reads.complete(() => store.logOffsetOf(topic, queueId, offset));
     const skippedBelow = offsets.skippedBelow(topic, group, queueId);
     const isFromFirst = clients.consumerGroup(group)?.consumeFromWhere === 'CONSUME_FROM_FIRST_OFFSET';
-    const isStartUnknown = skippedBelow === undefined && !isFromFirst && logOffset < ledFrom;
+    const isAfterReset = offset >= (offsets.lastReset(topic, group, queueId)?.offset ?? Infinity);
+    const isStartUnknown = skippedBelow === undefined && !isAfterReset && !isFromFirst && logOffset < ledFrom;
     const areDeadLettersDeleted = logOffset < (topics.deletedAt(DLQ_PREFIX + group) ?? 0);
     const isPassed = offset >= 0 && offset < (offsets.query(topic, group, queueId) ?? 0);
     const pop = withPop && isPassed ? await core.popLookup?.({ topic, group, queueId, offset }) : undefined;

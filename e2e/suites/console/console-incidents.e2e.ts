@@ -114,6 +114,19 @@ interopSuite('the console names the cause and the loss of', ['chromium'], () => 
     expect(tab.takeErrors().filter((error) => !/status of (404|502)/.test(error))).toEqual([]);
   });
 
+  it('a lost quorum of controllers, in a banner', async () => {
+    const { cluster, tab } = scene;
+    const majority = cluster.nodes.filter(({ kind }) => kind === 'namesrv').slice(0, 2);
+    for (const { name } of majority) await cluster.kill(name);
+    await tab.sees('Too few controllers respond');
+    await tab.sees(/^No failover is possible/);
+    await tab.check('no-quorum');
+    for (const { name } of majority) await cluster.restart(name);
+    await tab.page.getByText('Too few controllers respond').waitFor({ state: 'hidden' });
+    await inSync(2);
+    expect(tab.takeErrors().filter((error) => !/status of (404|502)/.test(error))).toEqual([]);
+  });
+
   it('a broker on its own page, but connects to no other address', async () => {
     const { tab } = scene;
     const { master, slaveId } = await roles();

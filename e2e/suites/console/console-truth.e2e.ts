@@ -3,11 +3,13 @@ import { Consumer, Producer } from '@batonmq/client';
 import { silentLog } from '@batonmq/host';
 import { javaClient } from '../../harness/client-programs';
 import { eventually } from '../../harness/deadline';
+import { startMqconsole } from '../../harness/console-process';
 import { brokerPortOf, masterOf, startAll } from '../../harness/deployment';
 import { nodeProgram } from '../../harness/grpc-clients';
 import { interopSuite } from '../../harness/jest/interop-suite';
 import { startProxy } from '../../harness/proxied-cluster';
 import { useScene } from './support/scene';
+import { Tab } from './support/tab';
 import { TwoGroups } from './support/two-groups';
 
 const LIMIT_MS = 60_000;
@@ -154,9 +156,61 @@ interopSuite('the console tells the truth', ['chromium', 'jdk', 'maven'], () => 
       await showsServing();
       expect(await idsByAddress()).toEqual(ids);
       await tab.sees(/^no name server responds/, tab.card('Health'));
-      expect(await tab.card('Health').innerText()).not.toContain('start the brokers');
+      expect(await tab.card('Health').innerText()).not.toMatch(/start the brokers|be serving/);
       await tab.check('no-name-server');
       await startAll([cluster.controller, cluster.nameServer]);
+      await cluster.recovered();
+    });
+
+    it('marks a finding as outdated on every page, once a node has changed its state', async () => {
+      const { tab, cluster } = scene;
+      const read = async (name: string) => (await tab.page.request.get(`/api/${name}`)).json();
+      const isCurrent = ({ report }: { report: { isOutdated: boolean; findings: { kind: string }[] } }) =>
+        !report.isOutdated && report.findings.some(({ kind }) => kind === 'name-servers-down');
+      await cluster.nameServer.kill();
+      const { report } = await eventually(LIMIT_MS, 'the finding', async () => {
+        const health = await read('health');
+        return health.report !== undefined && isCurrent(health) && health;
+      });
+      await cluster.nameServer.start();
+      await until('the console has noticed', async () =>
+        expect((await read('topology')).nameServers[0].state).toBe('up'),
+      );
+      expect(isCurrent(await read('health'))).toBe(false);
+      await cluster.recovered();
+
+      // The next check would replace that answer at any moment.
+      await tab.page.route('**/api/health*', (route) =>
+        route.fulfill({ json: { report: { ...report, isOutdated: true } } }),
+      );
+      for (const path of ['/', `/topology/broker?address=${cluster.b.address}`, '/topology']) {
+        await tab.page.goto(path);
+        await tab.sees(/^no name server responds/, tab.card('Health'));
+        await tab.sees(/^The result of .* may be outdated/, tab.card('Health'));
+      }
+      await tab.check('outdated');
+      await tab.page.unroute('**/api/health*');
+    });
+
+    it('says what it cannot read if it starts during an outage, also in Chinese', async () => {
+      const { browser, cluster } = scene;
+      await cluster.nameServer.kill();
+      const late = await startMqconsole(cluster.namesrvAddress);
+      try {
+        const tab = await Tab.open(browser, late.url);
+        await tab.page.goto('/failovers');
+        await tab.sees('The election history cannot be read');
+        await tab.click('Overview');
+        await tab.sees(/^could not check the controllers/);
+        await tab.check('late-start');
+        await tab.click('中文');
+        await tab.sees(/^无法检查 Controller：“.+”$/);
+        await tab.sees(/^所有 NameServer 均无响应.*：“.+”$/);
+        await tab.page.close();
+      } finally {
+        await late.stop();
+        await cluster.nameServer.start();
+      }
       await cluster.recovered();
     });
 
@@ -170,7 +224,9 @@ interopSuite('the console tells the truth', ['chromium', 'jdk', 'maven'], () => 
       await cluster.recovered();
       await showsServing();
       await tab.page.goto('/failovers?broker=broker-a');
-      expect(await tab.page.locator('.timeline > li').first().innerText()).toMatch(/Began before[^]*at least/);
+      expect(await tab.page.locator('.timeline > li').first().innerText()).toMatch(
+        /Began before[^]*No master for an unknown time/,
+      );
       await tab.check('unknown-start');
     });
 

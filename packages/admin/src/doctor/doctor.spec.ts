@@ -311,6 +311,22 @@ describe('doctor checks', () => {
     for (const { why, remedy } of findings) expect([why.length > 10, remedy.length > 10]).toEqual([true, true]);
   });
 
+  it.each([
+    [1, 1],
+    [2, 0],
+    [3, 0],
+  ])('with %d of three controllers down, say %d times that the next failure ends elections', (down, count) => {
+    const controllers = [0, 1, 2].map((at) => {
+      const address = `10.0.0.${7 + at}:9877`;
+      return at < 3 - down
+        ? { address, metadata: { isLeader: down === 1 && at === 0 } }
+        : { address, problem: 'timeout' };
+    });
+    const findings = findingsOf({ ...healthy(), controllers, replicaGroups: undefined } as Snapshot);
+    expect(findings.filter(({ why }) => why.includes('cannot survive another failure'))).toHaveLength(count);
+    expect(findings.some(({ kind }) => kind === 'no-quorum')).toBe(down > 1);
+  });
+
   it('name etcd as the cause when no controller can use it', () => {
     const findings = findingsOf({ ...withControllers(healthy(), NO_ETCD, NO_ETCD), replicaGroups: undefined });
     expect(findings.map(({ key }) => key)).toEqual(['etcd at 10.0.0.7:9877', 'etcd at 10.0.0.8:9877']);

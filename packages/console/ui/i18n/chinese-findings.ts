@@ -17,7 +17,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   ],
   'name-servers-down': [
     '所有 NameServer 均无响应（{nameServerList}）：{problem}',
-    '运行中的客户端会保留路由，但客户端无法启动，也无法跟随主从切换；Broker 很可能仍在服务',
+    '运行中的客户端会保留路由，但客户端无法启动，也无法跟随主从切换；仅凭这一点无法判断 Broker 的状况',
     '启动 NameServer，或更正它们的地址；不要重启 Broker',
   ],
   'routes-differ': [

@@ -206,7 +206,8 @@ export const chinese = {
     '{who} 因磁盘问题或其他节点无法连接而移交了主节点角色。',
   '{who} stepped down because its disk failed or did not respond.': '{who} 因磁盘故障或无响应而主动让位。',
   '{who} was gone, and the controller cannot tell why.': '{who} 已失联，Controller 无法判断原因。',
-  '{who} restarted before the controller missed it.': '{who} 在 Controller 察觉之前已经重启。',
+  '{who} was found restarted. No controller saw it go, so the controllers were probably down too.':
+    '{who} 被发现已经重启。没有 Controller 看到它失联，因此 Controller 当时很可能也不可用。',
   '{who} was elected, but did not take over.': '{who} 已当选，但没有接任。',
   '{who} was elected, but had a shorter log.': '{who} 已当选，但日志较短。',
   'Replica available': '有副本可用',
@@ -544,6 +545,7 @@ export const chinese = {
   'State unknown': '状态未知',
   'As of {time}': '截至 {time}',
   'Began before {time}': '开始于 {time} 之前',
+  'an unknown time': '未知',
   'at least {duration}': '至少 {duration}',
   'Another number of queues moves order keys to other queues. To remove queues without hiding messages:':
     '改变队列数会把顺序键移到其他队列。要在不遗漏消息的前提下减少队列：',

@@ -11,7 +11,7 @@ export const BROKER_KINDS = {
     severity: 'critical',
     section: 'other-findings',
     what: 'no name server responds ({nameServerList}): {problem}',
-    why: 'running clients keep their routes, but none can start or follow a failover; the brokers may well be serving',
+    why: 'running clients keep their routes, but none can start or follow a failover; this alone says nothing about the brokers',
     remedy: 'start the name servers, or correct their addresses; do not restart a broker',
   },
   'routes-differ': {

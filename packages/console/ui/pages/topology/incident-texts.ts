@@ -30,7 +30,11 @@ const CAUSES: Partial<Record<string, readonly [Tone, label: Text, text: Text]>> 
     '{who} handed over because of its disk, or because others could not reach it.',
   ],
   'master-lost': ['bad', 'Master lost', '{who} was gone, and the controller cannot tell why.'],
-  'master-restarted': ['warning', 'Master restarted', '{who} restarted before the controller missed it.'],
+  'master-restarted': [
+    'warning',
+    'Master restarted',
+    '{who} was found restarted. No controller saw it go, so the controllers were probably down too.',
+  ],
   'election-not-accepted': ['warning', 'Elected broker did not accept', '{who} was elected, but did not take over.'],
   'longer-log': ['neutral', 'Another replica had more messages', '{who} was elected, but had a shorter log.'],
   'broker-request': ['neutral', 'Replica available', 'The group had no master, and a replica could be elected.'],

@@ -58,6 +58,8 @@ function Entry({ incident, atMs, isBrief }: { incident: Incident; atMs: number; 
   const isForced = steps.some(({ lossRisk }) => lossRisk === 'forced') && cause.label !== t('Forced election');
   const durationMs = last.isOngoing ? Math.max(0, atMs - last.sinceMs) : last.durationMs;
   const duration = formatDuration(durationMs);
+  // The part that the controllers saw can be milliseconds of an outage of minutes.
+  const unobserved = last.isOngoing ? t('at least {duration}', { duration }) : t('an unknown time');
   const since = formatTime(last.sinceMs);
   return (
     <li className={last.isOngoing || loss.tone === 'bad' ? 'bad' : cause.tone}>
@@ -74,7 +76,7 @@ function Entry({ incident, atMs, isBrief }: { incident: Incident; atMs: number; 
           <span className="duration">
             <Timer />
             {t(last.isOngoing ? 'No master for {duration} so far' : 'No master for {duration}', {
-              duration: incident.isStartKnown ? duration : t('at least {duration}', { duration }),
+              duration: incident.isStartKnown ? duration : unobserved,
             })}
           </span>
         )}

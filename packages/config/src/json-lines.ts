@@ -24,7 +24,7 @@ export function parseJsonLines(text: string, path: string, known: Iterable<strin
     const value = evaluate(node);
     return {
       key: spellings.get(normalized(key)) ?? key,
-      value: typeof value === 'string' ? value : JSON.stringify(value),
+      value: typeof value === 'object' ? JSON.stringify(value) : String(value),
       written: text.slice(node.loc.start.offset, node.loc.end.offset),
       line: loc.start.line,
       lastLine: loc.end.line,

@@ -173,8 +173,8 @@ describe('loadConfigFile', () => {
 
   it('reads a JSON object as properties', () => {
     const file = join(directory, 'rmq-proxy.json');
-    writeFileSync(file, '{"grpcServerPort": 8081, "proxyMode": "CLUSTER", "useDelayLevel": true}');
-    const expected = { grpcServerPort: '8081', proxyMode: 'CLUSTER', useDelayLevel: 'true' };
+    writeFileSync(file, '{"grpcServerPort": 8081, "proxyMode": "CLUSTER", "useDelayLevel": true, "n": NaN}');
+    const expected = { grpcServerPort: '8081', proxyMode: 'CLUSTER', useDelayLevel: 'true', n: 'NaN' };
     expect(loadConfigLines(files, file, [], 'properties or JSON').map).toEqual(new Map(Object.entries(expected)));
   });
 

@@ -61,9 +61,13 @@ export function decodeSnapshot(bytes: Buffer): {
     throw new ControllerError('SNAPSHOT_UNREADABLE', `snapshot of ${bytes.length} B is not JSON`, { cause });
   }
   if (content.v !== VERSION) {
-    throw new ControllerError('SNAPSHOT_UNREADABLE', `snapshot of version ${content.v}, expected ${VERSION}`, {
-      hint: 'was it written by a newer controller?',
-    });
+    throw new ControllerError(
+      'SNAPSHOT_UNREADABLE',
+      `snapshot of version ${JSON.stringify(content.v)}, expected ${VERSION}`,
+      {
+        hint: 'was it written by a newer controller?',
+      },
+    );
   }
   const groups = new Map<string, ReplicaGroupState>();
   for (const { replicas, ...group } of content.groups) {

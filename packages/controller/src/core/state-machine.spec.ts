@@ -252,6 +252,7 @@ test('an invalid command is rejected and changes nothing', () => {
 test('rejects truncated snapshots and other versions', () => {
   const machine = new ControllerStateMachine();
   expect(() => machine.restore(Buffer.from('{"v":3,"groups":[]}'))).toThrow('snapshot of version 3, expected 2');
+  expect(() => machine.restore(Buffer.from('{"v":"2"}'))).toThrow('snapshot of version "2", expected 2');
   expect(() => machine.restore(Buffer.from('{"v":1,"se'))).toThrow('is not JSON');
 });
 

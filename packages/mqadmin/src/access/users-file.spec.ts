@@ -10,7 +10,9 @@ it.each([
   [textOf(shop).replace('"password"', '"password": "a", "password"'), /line 6: repeated field "password"/],
   [textOf(shop, shop), /the user shop twice/],
   [textOf(shop).replace('"hunter2"', 'hunter2'), /^(?!.*hunter).*line 6, column \d+ is not valid JSON/],
-  ['[]', /not a complete file/],
+  [textOf(shop, { ...shop, password: null }), /user 2 needs a username, a password/],
+  ['{"users":[]}', /expected true or false in hasPolicies/],
+  ['[]', /not a complete file.*expected the list users/],
 ])('refuses file %#', (text, problem) => expect(() => parseUsersFile(text, 'users.json')).toThrow(problem));
 
 it('spells the type and the status as a broker does', () => {

@@ -23,9 +23,13 @@ const FILE: Fields = { hasPolicies: null, users: USER };
 export function parseUsersFile(text: string, file: string): UserExport {
   const root = rootOf(text, file);
   const { users, hasPolicies } = (evaluate(root) ?? {}) as Partial<UserExport>;
-  const isComplete = Array.isArray(users) && users.every(isCompleteUser) && typeof hasPolicies === 'boolean';
-  if (Array.isArray(users)) checkFields(root, FILE, file);
-  if (!isComplete) throw new ClientError('BAD_OPTION', `${file} is not a complete file of mqadmin exportUsers`);
+  if (!Array.isArray(users)) throw incomplete(file, 'expected the list users');
+  checkFields(root, FILE, file);
+  if (typeof hasPolicies !== 'boolean') throw incomplete(file, 'expected true or false in hasPolicies');
+  const odd = users.findIndex((user) => !isCompleteUser(user));
+  if (odd >= 0) {
+    throw incomplete(file, `user ${odd + 1} needs a username, a password and a list of policies with entries`);
+  }
 
   const names = new Set<string>();
   for (const user of users) {
@@ -36,14 +40,16 @@ export function parseUsersFile(text: string, file: string): UserExport {
   return { users: users.map(asBrokersListIt), hasPolicies };
 }
 
+const incomplete = (file: string, problem: string): ClientError =>
+  new ClientError('BAD_OPTION', `${file} is not a complete file of mqadmin exportUsers: ${problem}`);
+
 function rootOf(text: string, file: string): ValueNode {
   try {
     return parse(text).body;
   } catch (error) {
     // The text of a syntax error quotes the file, and so could show a password.
     const { line, column } = error as { line?: number; column?: number };
-    const place = line === undefined ? '' : `: line ${line}, column ${column} is not valid JSON`;
-    throw new ClientError('BAD_OPTION', `${file} is not a complete file of mqadmin exportUsers${place}`);
+    throw incomplete(file, `${line === undefined ? 'it' : `line ${line}, column ${column}`} is not valid JSON`);
   }
 }
 

@@ -110,7 +110,8 @@ it('does not call a message skipped for a reset backwards, unless it was skipped
   }
   await pass(30_000);
 
-  const [passed, skipped] = ['passed/committed', 'unknown/skipped'];
+  const passed = 'passed/committed';
+  const skipped = 'unknown/skipped';
   expect(await where(early)).toEqual({ billing: passed, moved: skipped, last: skipped });
   for (const id of [processed, repeated]) {
     expect(await where(id)).toEqual({ billing: passed, moved: passed, last: passed });

@@ -196,8 +196,9 @@ export class MessageAdmin {
   async requireReadable(topic: string): Promise<void> {
     const { queues } = await this.rpc.session.routes.refresh(topic);
     const [first] = queues;
-    if (first !== undefined && !queues.some(canRead))
+    if (first !== undefined && !queues.some(canRead)) {
       throw await notReadable(this.rpc.session, topic, first.brokerName);
+    }
   }
 
   /** Lists the readable queues with their offset ranges. @param except broker names that are not asked */

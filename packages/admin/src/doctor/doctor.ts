@@ -251,7 +251,7 @@ export async function diagnose(
       ...unknownReplicationPorts(last),
       ...unknownReports(last),
       ...(probed?.notChecked ?? []),
-    ],
+    ].map(located),
     warnings: warnings.filter((one) => !isFailing(one)).map(located),
     learners: learnersOf(last),
     releases: releasesOf(last),

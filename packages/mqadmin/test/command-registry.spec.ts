@@ -44,8 +44,9 @@ describe('the subcommands', () => {
         allEntries()
           .find(({ name }) => name === words[0])
           ?.load().destructive === true;
-      const { error } = await mqadmin(...words, '-n', '127.0.0.1:1', ...(isDestructive ? ['-y'] : []));
-      expect(error).toContain('127.0.0.1:1');
+      const { out, error } = await mqadmin(...words, '-n', '127.0.0.1:1', ...(isDestructive ? ['-y'] : []));
+      // `doctor` reports the unreachable name server as a finding.
+      expect(words[0] === 'doctor' ? out : error).toContain('127.0.0.1:1');
     }),
   );
 

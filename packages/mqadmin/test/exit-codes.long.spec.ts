@@ -1,5 +1,6 @@
 import { startCluster, type LiveCluster } from '@batonmq/testing';
 import { mqadmin } from './command-line';
+import { commandsIn } from './commands-in';
 import { virtual } from './virtual-machine';
 
 jest.mock('@batonmq/host', () => ({
@@ -83,7 +84,7 @@ describe('in a healthy cluster', () => {
         1,
         expect.stringMatching(/^will be lost: the messages of orders.*\n.*not drained/),
       ]);
-      expect(await run(/give them up: mqadmin (.*)/.exec(text)![1]!)).toMatchObject({ code: 0 });
+      expect(await mqadmin(...commandsIn(text)[0]!)).toMatchObject({ code: 0 });
       expect(await run('isDrained -b {broker}')).toEqual({ code: 0, text: expect.not.stringContaining('lost') });
     }),
   );

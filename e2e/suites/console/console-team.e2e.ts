@@ -137,8 +137,13 @@ interopSuite('the console for a team', ['chromium'], () => {
     await soon('the new queue has a message', () => producer.send({ topic: 'shop-orders', body: 'x', queueId: 1 }));
     await producer.stop();
     Object.assign(resize.data, { writeQueueNums: 1, readQueueNums: 1 });
-    const refusal = await (await tab.page.request.post('/api/updateTopic', resize)).text();
-    expect([refusal.includes('groups of other teams'), refusal.includes('hr-')]).toEqual([true, false]);
+    const response = await tab.page.request.post('/api/updateTopic', resize);
+    expect([response.status(), await response.text()]).toEqual([200, expect.not.stringContaining('hr-')]);
+    // The removed queue stays readable for the group of the other team.
+    const { admin } = scene.cluster;
+    const [master] = await admin.brokers.masters();
+    const config = await admin.topics.config(master!.address, 'shop-orders');
+    expect(config).toMatchObject({ writeQueueNums: 1, readQueueNums: 2 });
 
     await tab.page.goto('/groups');
     expect(await tab.perform('Create group', { Name: 'shop-refunds' })).toBe('Created shop-refunds');

@@ -183,6 +183,11 @@ export class BrokerLiveness {
     return this.table.isAlive(key, this.effectiveNowMs());
   }
 
+  /** Whether heartbeats arrive on a connection that does not count yet. A probe then decides, and may report a loss. */
+  isContested(key: BrokerKey): boolean {
+    return this.conflicts.latest(key, this.now()) !== undefined;
+  }
+
   view(brokerName: string): LiveView {
     const view = this.table.view(brokerName, this.effectiveNowMs());
     const atMs = this.host.clock.wallMs();

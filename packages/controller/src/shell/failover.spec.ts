@@ -2,7 +2,7 @@ import { Requests } from '@batonmq/protocol';
 import { retainedEntries } from '@batonmq/simulator/internals';
 import { ALL_ACK, Group, restarted } from '../../test/group';
 import { NAME, groupState } from '../../test/group-states';
-import { keyOf } from '../../test/heartbeats';
+import { fakePeer, heartbeatOf, keyOf } from '../../test/heartbeats';
 import { snapshotOf } from '../../test/snapshot-of';
 import { TestShell } from '../../test/test-shell';
 import { MINUTE_MS } from '../../test/durations';
@@ -87,6 +87,22 @@ describe('a missing master', () => {
     shell.disconnect(1);
 
     expect(await masterAfter(SCAN_MS)).toBe(2);
+  });
+
+  it('is not replaced while the probe of its new connection is pending', async () => {
+    const probe = Promise.withResolvers<boolean>();
+    shell.listener.isReachable.mockReturnValue(probe.promise);
+    shell.hear([1]);
+    shell.liveness.heartbeat(heartbeatOf(1), fakePeer(11));
+    shell.disconnect(1);
+
+    failover.examine(NAME);
+    expect(await masterAfter(1)).toBe(1);
+
+    probe.resolve(false);
+    await shell.pass(1);
+    failover.examine(NAME);
+    expect(await masterAfter(1)).toBe(2);
   });
 
   it('is not replaced by a former leader', async () => {

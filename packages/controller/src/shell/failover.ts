@@ -160,8 +160,9 @@ export class Failover {
   }
 
   private lacksMaster(group: ReplicaGroupState): boolean {
-    const { brokerName, masterBrokerId, masterEpoch } = group;
+    const { clusterName, brokerName, masterBrokerId, masterEpoch } = group;
     if (masterBrokerId === undefined) return masterEpoch > 0;
+    if (this.liveness.isContested({ clusterName, brokerName, brokerId: masterBrokerId })) return false;
     return !mayBeAlive(this.liveness.view(brokerName), group, masterBrokerId);
   }
 

@@ -41,6 +41,7 @@ export function pullQueue(
   const uncommitted: Consumption[] = [];
   let offset = 0;
   let highest = 0;
+  let isCorrected = false;
   const isLost = (message?: ModelMessage): boolean =>
     message !== undefined && context.losses.includes(topic, message.body);
 
@@ -65,10 +66,13 @@ export function pullQueue(
     }
     offset = next;
     highest = Math.max(highest, next);
-    if (uncommitted.length > 0) {
+    // As RocketMQ's consumers do, it commits a corrected offset.
+    isCorrected ||= code === ResponseCode.PULL_OFFSET_MOVED;
+    if (uncommitted.length > 0 || isCorrected) {
       const { ok } = await client.call(RequestCode.UPDATE_CONSUMER_OFFSET, { ...queue, commitOffset: offset });
       model.hasUnconfirmedCommit ||= !ok;
       if (!ok) return;
+      isCorrected = false;
       for (const consumption of uncommitted.splice(0)) model.commit(consumption);
     }
     if (seen.size === 0 || !context.random.chance(0.15)) return;

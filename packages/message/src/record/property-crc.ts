@@ -43,6 +43,19 @@ const ZERO_RUN = Buffer.alloc(8);
 /**
  * Whether encoded properties have the zeros that a partial write or a lost sector leaves. Clients can send them too.
  */
-export function looksUnwritten(bytes: Buffer, start = 0, end = bytes.length): boolean {
-  return (end > start && bytes[end - 1] === 0) || includesBytes(bytes, start, end, ZERO_RUN);
+export function looksUnwritten(bytes: Buffer): boolean {
+  return bytes.at(-1) === 0 || bytes.includes(ZERO_RUN);
+}
+
+const SECTOR_BYTES = 512;
+
+/**
+ * Whether the disk may have an earlier version of a sector, although it has the next one. That can leave a single zero.
+ * @param position of the bytes in the log
+ */
+export function endsSectorWithZero(bytes: Buffer, position: number): boolean {
+  for (let at = SECTOR_BYTES - 1 - (position % SECTOR_BYTES); at < bytes.length; at += SECTOR_BYTES) {
+    if (bytes[at] === 0) return true;
+  }
+  return false;
 }

@@ -1,5 +1,5 @@
 import type { Checksums } from '@batonmq/host';
-import { PROPERTY_CRC_BYTES, looksUnwritten, propertyCrcBefore } from './property-crc';
+import { PROPERTY_CRC_BYTES, endsSectorWithZero, looksUnwritten, propertyCrcBefore } from './property-crc';
 import { FOUND, type RecordHeader } from './layout';
 
 /** From this size on, reading a body twice costs more than the calls that it takes to leave it out. */
@@ -24,7 +24,9 @@ export class RecordCheck {
   isTorn(header: RecordHeader, buffer: Buffer, at: number): boolean {
     if (buffer.subarray(header.topicStart, header.topicEnd).includes(0)) return true;
     const properties = buffer.subarray(header.propertiesStart, header.propertiesEnd);
-    return looksUnwritten(properties) && this.propertyCrcMatches(header, buffer, at) !== true;
+    const start = header.physicalOffset + header.propertiesStart - at;
+    const hasHole = looksUnwritten(properties) || endsSectorWithZero(properties, start);
+    return hasHole && this.propertyCrcMatches(header, buffer, at) !== true;
   }
 
   /** Undefined if the record has no CRC property. */

@@ -1,6 +1,7 @@
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
 import type { Scope } from '@batonmq/host';
 import { decodeMessage, propertyOf, TIMER_TOPIC } from '@batonmq/message';
+import { originOf } from '../../../core/records/record-marks';
 import { decodeCheckPoint, type CheckPoint } from '../records/check-point';
 import { recordsOf } from '../read/pop-accumulator';
 import { generationOf, type History } from '../history';
@@ -100,7 +101,10 @@ export class RecentCheckpoints {
   private add(search: Search, { chunks, bytes: scannedBytes, nextBeginOffset }: ScanResult): void {
     for (const bytes of chunks) {
       for (const { at, size } of recordsOf(bytes)) {
-        const { body, properties } = decodeMessage(bytes.subarray(at, at + size));
+        const message = decodeMessage(bytes.subarray(at, at + size));
+        // A rolled checkpoint is no recent pop, and its queue may have been reset since.
+        if (originOf(message) !== undefined) continue;
+        const { body, properties } = message;
         // Any producer can schedule a message that looks like a checkpoint, but not for the revive topic.
         const point = propertyOf(properties, 'REAL_TOPIC') === this.reviveTopic ? decodeCheckPoint(body) : undefined;
         if (point !== undefined) search.points.push(point);

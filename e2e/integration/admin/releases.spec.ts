@@ -25,7 +25,7 @@ it('shows the release and the format version of every server', async () => {
   expect(releases.map(({ release }) => release)).toEqual([OWN]);
   expect(releases[0]?.addresses.toSorted()).toEqual(cluster.nodes.map(({ address }) => address).sort());
   expect(mixed).toEqual([]);
-  const summary = { release: OWN, storeFormat: 1, version: 'V5_3_3' };
+  const summary = { release: OWN, storeFormat: 4, version: 'V5_3_3' };
   expect(await settle(cluster, admin.views.topology())).toMatchObject({
     nameServers: [{ release: OWN }],
     controllers: [{ release: OWN }],

@@ -140,6 +140,8 @@ it('shows the effective rule, which an update of another key cannot end', async 
 
 describe('replicas that differ in flushDiskType', () => {
   it.each([0, 1])('lose nothing in a power cut if replica %d syncs, and doctor names the other', async (syncing) => {
+    // The other replica's last write can be torn.
+    allowErrorLogs(/truncating the log after its last valid record/);
     const addresses: string[] = [];
     const brokerPropertiesAt = (address: string): Keys => {
       if (!addresses.includes(address)) addresses.push(address);

@@ -51,6 +51,19 @@ class Trial {
     private readonly prng: Prng,
   ) {}
 
+  /** Leaves the messages of `Kept` only in kept files. */
+  async keepSome(): Promise<void> {
+    const { cluster } = this.group;
+    await this.group.createTopic('Kept');
+    this.sent['Kept'] = [];
+    for (let count = 0; count < 3; count++) await this.send('Kept', {});
+    await this.group.send('broker-a', 20, {}, { body: 'x'.repeat(3000) });
+    for (const { machine } of cluster.brokers) machine.disk.foreignBytes = 0.87 * machine.disk.capacityBytes;
+    const isKept = ({ service }: BrokerNode): boolean => service!.store.minOffsetInQueue('Kept', 0) === 3;
+    await cluster.until('the files are converted', 60_000, () => cluster.brokers.every(isKept));
+    for (const { machine } of cluster.brokers) machine.disk.foreignBytes = 0;
+  }
+
   async setUp(): Promise<void> {
     const attributes: Record<string, string> = { Batches: '+queue.type=BatchCQ', Compacted: COMPACTED };
     for (const topic of Object.keys(this.sent)) await this.group.createTopic(topic, attributes[topic]);
@@ -167,7 +180,7 @@ class Trial {
 
   private async expectEverything(node: BrokerNode): Promise<void> {
     const { topics, groups, offsets, store } = node.service!.core;
-    const { Orders = [], Batches = [], Compacted = [] } = this.sent;
+    const { Orders = [], Batches = [], Compacted = [], Kept = [] } = this.sent;
     const found = (topic: string) => (body: string) =>
       store.queryByKey(topic, body.slice(0, body.indexOf(':')), 8, 0, Infinity).records.length === 1;
     await this.eventually(() => {
@@ -176,7 +189,7 @@ class Trial {
           expect(keysOf(read(node, topic, tag))).toEqual(keysOf(bodies.filter((_, index) => index % 2 === at)));
         }
       }
-      for (const [topic, bodies] of Object.entries({ Orders, Batches, Compacted, [LMQ]: Orders })) {
+      for (const [topic, bodies] of Object.entries({ Orders, Batches, Compacted, Kept, [LMQ]: Orders })) {
         expect(keysOf(read(node, topic))).toEqual(keysOf(bodies));
       }
       expect(keysOf(Orders.filter(found('Orders')))).toEqual(keysOf(Orders));
@@ -224,6 +237,7 @@ it.each(KINDS)('damage to %s on one replica loses nothing, and needs no operator
   allowErrorLogs(DAMAGE_LOGS);
   const index = KINDS.indexOf(kind);
   const trial = new Trial(await Group.start(KEYS, { brokers: 3 }), new Prng(DEPTH).split(kind));
+  if (kind.includes('kept')) await trial.keepSome();
   await trial.setUp();
   const combinations = DAMAGES.flatMap((how) => SITUATIONS.map((situation) => ({ how, situation })));
   let wasFound = false;

@@ -43,8 +43,11 @@ describe.each([
     expect(bodiesOf(await client.pull(0))).toEqual(['new']);
   });
 
-  it('keeps its expired log file on every replica until it is delivered', async () => {
-    await start({ fileReservedTime: '0', mappedFileSizeCommitLog: '65536' });
+  it.each([
+    ['keeps its expired log file on every replica until it is delivered', 'false'],
+    ['outlives an expired retention in a group that keeps files', 'true'],
+  ])('%s', async (_, keepFilesInNewGroup) => {
+    await start({ fileReservedTime: '0', mappedFileSizeCommitLog: '65536', keepFilesInNewGroup });
     const logStarts = async (): Promise<number[]> => {
       const stores = cluster.brokers.flatMap(({ service }) => service?.store ?? []);
       await settle(cluster, Promise.all(stores.map((store) => store.deleteExpired())));
@@ -53,9 +56,10 @@ describe.each([
     const receipt = await client.send('waiting', properties);
     for (let i = 0; i < 30; i++) await client.send('x'.repeat(8000), '', { b: 'Filler' });
     await cluster.world.run(7000);
-    expect(Math.max(...(await logStarts()))).toBe(0);
+    // Moving an expired half message would discard it.
+    expect(Math.max(...(await logStarts())) > 0).toBe(keepFilesInNewGroup === 'true' && kind !== 'half');
     await switchMaster(cluster);
-    if (kind === 'half') await commit(receipt);
+    if (kind === 'half') expect(await commit(receipt)).toBe(0);
     await cluster.world.run(25_000);
     expect(bodiesOf(await client.pull(0))).toEqual(['waiting']);
     expect(await logStarts()).not.toContain(0);

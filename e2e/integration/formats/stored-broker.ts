@@ -51,14 +51,14 @@ export class StoredBroker {
   }
 
   /** @param stored the files to start on; the clock is then half a minute after their last write */
-  static async start(stored?: Stored): Promise<StoredBroker> {
+  static async start(stored?: Stored, keys: Record<string, string> = {}): Promise<StoredBroker> {
     const open: OpenObjectStore = (settings, host) => SimulatedObjectStore.of(cluster.world).open(settings, host);
     const startWallMs = Date.UTC(2026, 0, 1, 0, stored === undefined ? 0 : 2);
     const installed = [...capabilities, tieredStorage(open)];
     // A restored broker has a new identity.
     const controllerProperties = { enableElectUncleanMaster: 'true' };
     const options = { brokers: 1, startWallMs, capabilities: installed, controllerProperties };
-    const cluster: SimulatedCluster = Group.cluster(KEYS, options);
+    const cluster: SimulatedCluster = Group.cluster({ ...KEYS, ...keys }, options);
     if (stored !== undefined) {
       const { machine } = cluster.brokers[0] as BrokerNode;
       copyToDisk(machine.boot().files, ROOT, stored.store);

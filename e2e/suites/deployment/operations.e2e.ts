@@ -60,10 +60,11 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
     await run(/^will be lost: the messages of Orders.*to give them up: (.*)$/m.exec(printed)![1]!);
   }
 
-  async function sendAndReadAll(): Promise<void> {
+  /** @param tolerated ends the command that prints the messages */
+  async function sendAndReadAll(tolerated = ''): Promise<void> {
     sent.push(`order-${++sequence}`);
     await until(`${SEND} ${sent.at(-1)}`, /SEND_OK/);
-    expect(new Set((await run('mqadmin printMsg -t Orders')).match(/order-\d+/g))).toEqual(new Set(sent));
+    expect(new Set((await run(`mqadmin printMsg -t Orders ${tolerated}`)).match(/order-\d+/g))).toEqual(new Set(sent));
   }
 
   async function followAndCheck(heading: string): Promise<void> {
@@ -122,7 +123,8 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
     await run('mkdir backup; mqadmin saveControllerState -f backup/controllers.json --overwrite');
     await run('for n in n1 n2; do stop controller-$n; rm -r $DATA/controller-$n; done');
     await until(DOCTOR, /no controller is active; 1 of 3/);
-    await sendAndReadAll();
+    // Without the controllers, it cannot tell that no replica group is missing.
+    await sendAndReadAll('|| true');
     await followAndCheck('Lost controller quorum');
 
     await giveUpOrders();

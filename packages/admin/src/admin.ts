@@ -27,6 +27,7 @@ import { OwnRights } from './own-rights';
 import { OffsetAdmin } from './offsets';
 import type { SwitchPlan } from './placement/plan-switches';
 import { switchPlan, type SwitchGoal } from './placement/switch-plan';
+import { RetentionAdmin } from './retention/retention';
 import { StopAdmin } from './stop-admin';
 import type { StopOptions, StopRisk } from './stop-risks';
 import { StaticTopicAdmin } from './static-topics/static-topics';
@@ -67,6 +68,7 @@ export class Admin {
   readonly topics: TopicAdmin;
   readonly staticTopics: StaticTopicAdmin;
   readonly liteTopics: LiteTopicAdmin;
+  readonly retention: RetentionAdmin;
   readonly groups: GroupAdmin;
   readonly lag: LagAdmin = new LagAdmin(this);
   readonly offsets: OffsetAdmin = new OffsetAdmin(this);
@@ -97,6 +99,7 @@ export class Admin {
     this.topics = new TopicAdmin(this.rpc);
     this.staticTopics = new StaticTopicAdmin(this.rpc, this.topics);
     this.liteTopics = new LiteTopicAdmin(this.rpc);
+    this.retention = new RetentionAdmin(this.rpc);
     this.groups = new GroupAdmin(this.rpc);
     this.messages = new MessageAdmin(this.rpc);
     this.deadLetters = new DeadLetterAdmin(this.session, this.messages, this.groups);

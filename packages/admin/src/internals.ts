@@ -12,7 +12,7 @@ export type {
   HaStatus,
   SyncStateChange,
 } from '@batonmq/protocol';
-export { GROUP_KEYS, TOPIC_KEYS } from '@batonmq/protocol';
+export { GROUP_KEYS, KEPT_FILES, RESERVE_TIME, TOPIC_KEYS, reserveHoursOf } from '@batonmq/protocol';
 export type { BrokerOverview, BrokerTraffic } from './broker-status';
 export { BROKER_WAIT_MS, type BrokerWait } from './broker-wait';
 export { changeEach } from './change-each';
@@ -35,6 +35,7 @@ export type { RoutedQueue } from './messages';
 export { queueCountsOf } from './queue-counts/queue-counts';
 export type { QueueChange } from './queue-counts/queue-resize';
 export { DLQ_PREFIX, LMQ_PREFIX, TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message';
+export { USUAL_RESERVED_HOURS, attributeChangesOf, reserveHoursAfter } from './retention/reserve-time';
 export type { ResetSelector } from './offsets';
 export type { QueueReset, ResetTarget } from './reset-preview';
 export type { MasterSwitch, PlacedReplica } from './placement/plan-switches';

@@ -83,6 +83,12 @@ export interface StorageCondition {
   readonly syncingMs: number;
   /** The offset at which the first file begins that is unexpired or has an owed message. */
   readonly unexpiredStart: number;
+  /**
+   * The store has all needed messages from before its log, in files of its own. Elections then ignore where it begins.
+   */
+  readonly hasAllKept?: boolean | undefined;
+  /** It has such files, which a RocketMQ replica cannot have. */
+  readonly hasKeptFiles?: boolean | undefined;
 }
 
 /** What a log may offer in addition. Replication is safe without these. */

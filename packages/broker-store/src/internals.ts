@@ -1,7 +1,8 @@
 /** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
-export { cleaningModeOf, reservedHoursOf } from './cleaning/clean-policy';
+export { cleaningModeOf, reservedHoursOf, type CleaningMode, type Verdict } from './cleaning/clean-policy';
+export { NOTHING_KEPT, keptDirectoryOf, type DueLog, type KeptLog, type LogSaver } from './cleaning/log-saver';
 export { DISCARDED } from './cleaning/discarded-files';
-export { Fullness, usedRatio } from './cleaning/fullness';
+export { Fullness, fullnessOf, usedRatio } from './cleaning/fullness';
 export { UNKNOWN_NEEDS, type NeededLog, type OwedLog } from './cleaning/owed-log';
 export { maskBadSectors } from './damage/bad-sectors';
 export { FileSeries } from './file-series';
@@ -28,3 +29,22 @@ export { dispatchTicks } from './dispatch/dispatch-cost';
 export { BackgroundReads } from './loading/background-reads';
 export { NotCached, NotLoaded } from './loading/not-loaded';
 export { ProgressGuard } from './loading/progress-guard';
+export { Block, logOffsetOf, storeTimestampOf } from './segments/block';
+export { ChunkBuilder, type EncodedChunk } from './segments/chunk-builder';
+export { FRAME_HEADER_BYTES, damageOfFrames, encodeFrame, payloadOf, sealFrame } from './segments/frame';
+export { IndexBuilder } from './segments/index-builder';
+export { lmqPlacesOf } from './segments/lmq-places';
+export { chunkName, type Extent, type Segment, type SegmentQueue } from './segments/segment';
+export {
+  Paging,
+  blocksWithKey,
+  decodeRunPage,
+  endOf,
+  queueName,
+  runPageOf,
+  type BlockLocation,
+  type IndexHeader,
+  type Run,
+  type RunPage,
+} from './segments/segment-index';
+export { extendTrail, type Trail } from './segments/trail';

@@ -51,6 +51,9 @@ export interface StorageCondition {
   readonly syncingMs: number;
   /** The offset at which the first file begins that is unexpired or has an owed message. */
   readonly unexpiredStart: number;
+  /** The store has all needed messages from before its log, in kept files. */
+  readonly hasAllKept?: boolean | undefined;
+  readonly hasKeptFiles?: boolean | undefined;
 }
 
 /** A packet for a slave, and what its verification reads beyond it. */
@@ -270,6 +273,8 @@ export class ReplicaLog {
       writeError: this.commitLog.creationFailure ?? this.hooks.queueFailure(),
       syncingMs: this.hooks.syncingMs(),
       unexpiredStart: cleaner.keptStart,
+      hasAllKept: cleaner.owed?.saver?.hasAll,
+      hasKeptFiles: cleaner.owed?.saver?.hasFiles,
     };
   }
 

@@ -1,8 +1,7 @@
 import type { MetadataChange } from '@batonmq/broker';
-import type { BrokerCore, MetadataTable } from '@batonmq/broker/internals';
+import type { BrokerCore, MetadataTable, SegmentCatalog } from '@batonmq/broker/internals';
 import { firstIndex } from '@batonmq/host/internals';
-import type { Trail } from './format/trail';
-import type { Extent } from './object-store';
+import type { Segment, SegmentQueue } from '@batonmq/broker-store/internals';
 
 const FILE = 'tieredStore.json';
 
@@ -23,44 +22,14 @@ export interface CatalogState {
   readonly expiredBelow?: number;
 }
 
-/** A verified upload of the commit log range [`start`, `end`), which is within one file. */
-export interface RemoteSegment {
-  /** One more than that of the previous segment. */
-  readonly number: number;
-  readonly start: number;
-  readonly end: number;
-  readonly folder: string;
-  readonly chunks: number;
-  /** The name of the index object, and where its header is. */
-  readonly index: string;
-  readonly header: Extent;
-  /** The lowest and highest storeTimestamp. */
-  readonly firstMs: number;
-  readonly lastMs: number;
-}
-
-/** The messages [`minOffset`, `endOffset`) of a queue. */
-export interface RemoteQueue {
-  readonly minOffset: number;
-  readonly endOffset: number;
-  readonly earliestMs: number;
-  /**
-   * Commit log offsets of its first and last run. Earlier runs have expired, or are of a deleted topic of this name.
-   */
-  readonly firstRun: number;
-  readonly lastRun: number;
-  /** Of the segments after its first. */
-  readonly trail?: Trail;
-}
-
 /** By queue id. */
-export type RemoteQueues = Readonly<Record<string, RemoteQueue>>;
+export type RemoteQueues = Readonly<Record<string, SegmentQueue>>;
 
-/** The valid segments among `rows`, in log order. */
-export const sortedSegments = (rows: Iterable<RemoteSegment>): RemoteSegment[] =>
+/** The valid segments among `rows`, in log order. Each is a verified upload of a part of one log file. */
+export const sortedSegments = (rows: Iterable<Segment>): Segment[] =>
   [...rows].filter(({ start, end }) => end > start).sort((a, b) => a.start - b.start);
 
-const mapQueues = (queues: RemoteQueues, map: (queue: RemoteQueue) => RemoteQueue): RemoteQueues =>
+const mapQueues = (queues: RemoteQueues, map: (queue: SegmentQueue) => SegmentQueue): RemoteQueues =>
   Object.fromEntries(Object.entries(queues).map(([queueId, queue]) => [queueId, map(queue)]));
 
 /**
@@ -68,11 +37,11 @@ const mapQueues = (queues: RemoteQueues, map: (queue: RemoteQueue) => RemoteQueu
  * its row is confirmed, which a deposed master cannot achieve. Every replica has the same catalog, so each can decide
  * alone what to delete locally.
  */
-export class Catalog {
+export class Catalog implements SegmentCatalog {
   readonly stateTable: MetadataTable<CatalogState>;
-  readonly segmentTable: MetadataTable<RemoteSegment>;
+  readonly segmentTable: MetadataTable<Segment>;
   readonly queueTable: MetadataTable<RemoteQueues>;
-  private sorted = { digest: '', segments: [] as readonly RemoteSegment[] };
+  private sorted = { digest: '', segments: [] as readonly Segment[] };
 
   constructor(private readonly core: Pick<BrokerCore, 'metadata' | 'topics'>) {
     const { metadata, topics } = core;
@@ -87,7 +56,7 @@ export class Catalog {
     });
     this.segmentTable = metadata.journaledTable(FILE, {
       name: TABLES.segments,
-      parse: (value) => value as RemoteSegment,
+      parse: (value) => value as Segment,
       rewind: (segment, logEnd) => (segment.end > logEnd ? { ...segment, end: segment.start } : segment),
     });
     this.queueTable = metadata.journaledTable(FILE, {
@@ -103,7 +72,7 @@ export class Catalog {
   }
 
   /** In log order. */
-  get segments(): readonly RemoteSegment[] {
+  get segments(): readonly Segment[] {
     const { digest, confirmed } = this.segmentTable;
     if (this.sorted.digest !== digest) this.sorted = { digest, segments: sortedSegments(confirmed.values()) };
     return this.sorted.segments;
@@ -129,21 +98,25 @@ export class Catalog {
   }
 
   /** The segments that contain any of the commit log offsets from `first` to `last`. */
-  between(first: number, last: number): RemoteSegment[] {
+  between(first: number, last: number): Segment[] {
     return this.segments.slice(this.indexAfter(first), this.indexAfter(last) + 1).filter(({ start }) => start <= last);
   }
 
   /** The last segment that ends at or before a commit log offset. */
-  lastBelow(logOffset: number): RemoteSegment | undefined {
+  lastBelow(logOffset: number): Segment | undefined {
     return this.segments[this.indexAfter(logOffset) - 1];
   }
 
-  has(segment: RemoteSegment): boolean {
+  has(segment: Segment): boolean {
     return this.segmentTable.confirmed.get(String(segment.start)) === segment;
   }
 
-  queue(topic: string, queueId: number): RemoteQueue | undefined {
+  queue(topic: string, queueId: number): SegmentQueue | undefined {
     return this.queueTable.confirmed.get(topic)?.[queueId];
+  }
+
+  latestMsOf({ earliestMs }: SegmentQueue, _offset: number, logStart: number): number {
+    return this.lastBelow(logStart)?.lastMs ?? earliestMs;
   }
 
   /** The change that updates a topic's queues. It leaves out those that are deleted, even if that is not confirmed. */
@@ -158,6 +131,6 @@ export class Catalog {
   /** The index of the first segment that ends after a commit log offset. */
   private indexAfter(logOffset: number): number {
     const { segments } = this;
-    return firstIndex(segments.length, (at) => (segments[at] as RemoteSegment).end > logOffset);
+    return firstIndex(segments.length, (at) => (segments[at] as Segment).end > logOffset);
   }
 }

@@ -1,9 +1,8 @@
-import type { BrokerCore } from '@batonmq/broker/internals';
+import type { BrokerCore, ReadCache } from '@batonmq/broker/internals';
 import type { Metric } from '@batonmq/metrics';
 import type { Bucket } from './bucket';
 import type { Catalog } from './catalog';
 import { ACTIVITIES, type Health } from './health';
-import type { ReadCache } from './read/read-cache';
 import { nextUpload } from './upload/uploader';
 
 interface Monitored {

@@ -1,17 +1,15 @@
 import { BrokerError, type Capability, type LifecycleHooks } from '@batonmq/broker';
 import { defaultsOf, type BrokerConfig } from '@batonmq/config';
-import { standardCapability, type BrokerCore } from '@batonmq/broker/internals';
-import type { Cancel } from '@batonmq/host';
+import { standardCapability, type BrokerCore, SegmentArchive } from '@batonmq/broker/internals';
+import { declareLimit, type Cancel } from '@batonmq/host';
 import { Bucket } from './bucket';
+import { bucketReader } from './bucket-reader';
 import { Catalog } from './catalog';
 import { TieredError } from './errors';
 import { Health } from './health';
 import { tieredKeys, type TieredSettings } from './keys';
 import { monitor } from './monitoring';
 import type { OpenObjectStore } from './object-store';
-import { ReadCache } from './read/read-cache';
-import { SegmentReader } from './read/segment-reader';
-import { TieredArchive } from './read/tiered-archive';
 import { restoreMarker } from './snapshot/restore';
 import { Uploader } from './upload/uploader';
 
@@ -33,6 +31,7 @@ type Core = Pick<
   | 'tenants'
   | 'offsets'
   | 'queues'
+  | 'deletedMessages'
   | 'metrics'
   | 'runtimeInfo'
 >;
@@ -59,13 +58,18 @@ function enable(core: Core, settings: TieredSettings, openObjectStore: OpenObjec
   const catalog = new Catalog(core);
   core.topics.maxQueues = Math.floor(Math.min(config.maxMessageSize, config.mappedFileSizeCommitLog) / QUEUE_BYTES);
   const health = new Health(host);
-  const cache = new ReadCache(settings.tieredReadCacheSize, host.limits);
   const bucket = new Bucket(host, settings, config);
-  const reader = new SegmentReader(bucket, cache);
+  const reader = bucketReader(bucket, settings.tieredReadCacheSize, host.limits);
   // Not even a full disk overrides this hold: sends are rejected instead.
   core.store.retention.hold({ name: 'tiered storage', offset: () => catalog.end });
-  core.queues.setArchive(new TieredArchive(core, { catalog, reader, health }, settings));
-  monitor(core, { bucket, catalog, cache, health });
+  const archive = new SegmentArchive(core, {
+    catalog,
+    reader,
+    limits: { reads: declareLimit('tieredReads'), queries: declareLimit('tieredQueries') },
+    watch: (read) => void read.catch((error: unknown) => health.failed('read', error)),
+  });
+  core.queues.setBucket(archive, () => settings.tieredStoreFileReservedTime);
+  monitor(core, { bucket, catalog, cache: reader.cache, health });
 
   const probe = (): void => {
     checkAccess(bucket, catalog).then(

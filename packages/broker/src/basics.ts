@@ -21,6 +21,7 @@ import { routeQueryRequests } from './handlers/admin/query-requests';
 import { routeRateRequests } from './handlers/admin/rate-requests';
 import { routeReplicationRequests } from './handlers/admin/replication-requests';
 import { routeRuntimeInfo } from './handlers/admin/runtime-info';
+import { routeRetentionRequests } from './handlers/admin/retention-requests';
 import { routeStatsRequests } from './handlers/admin/stats-requests';
 import { routeClientRequests } from './handlers/client-requests';
 import { routeDeadLetterRequests } from './handlers/dead-letters/dead-letter-requests';
@@ -168,6 +169,7 @@ const operators: Basic = {
     routeMissingFilesRequest(core);
     routeOwedMessagesRequest(core);
     routeGiveUpRequests(core);
+    routeRetentionRequests(core);
     routePermissionRequests(core);
     routeDeadLetterRequests(core);
     routeStatsRequests(requests, core);

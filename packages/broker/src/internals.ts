@@ -42,3 +42,7 @@ export { Cursors } from './capabilities/lite-topics/cursors/cursors';
 export { GroupSession } from './capabilities/lite-topics/delivery/group-session';
 export { Inbox } from './capabilities/lite-topics/delivery/inbox';
 export { DeletionLog } from './capabilities/lite-topics/topics/deletion-log';
+export { ReadCache } from './core/archive/read-cache';
+export { SegmentArchive } from './core/archive/segment-archive';
+export { SegmentReader } from './core/archive/segment-reader';
+export type { SegmentCatalog, SegmentSource } from './core/archive/segment-source';

@@ -65,7 +65,9 @@ describe('group and topic settings', () => {
     ['+message.type=FIFO', 0, ''],
     ['-message.type', 0, ''],
     ['+message.type=Other', 1, 'message.type=Other: expected UNSPECIFIED or NORMAL or'],
-    ['+reserve.time=3', 1, 'unsupported attribute "reserve.time"'],
+    ['+reserve.time=3', 0, ''],
+    ['+reserve.time=3h', 1, 'reserve.time=3h: expected an integer'],
+    ['+retention.ms=3', 1, 'unsupported attribute "retention.ms"'],
     ['+queue.type=SimpleCQ', 0, ''],
     ['+queue.type=BatchCQ', 1, 'queue.type of the topic Orders cannot be changed'],
     ['queue.type=BatchCQ', 1, 'must be +key=value or -key'],
@@ -79,7 +81,7 @@ describe('group and topic settings', () => {
       const topicConfigList = [{ topicName: 'Batches', attributes }];
       return broker.invoke(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, {}, writeJson({ topicConfigList }));
     };
-    expect((await create({ '+reserve.time': '3' })).code).toBe(ResponseCode.SYSTEM_ERROR);
+    expect((await create({ '+retention.ms': '3' })).code).toBe(ResponseCode.SYSTEM_ERROR);
     for (const form of ['+queue.type', 'queue.type']) {
       expect((await create({ [form]: 'BatchCQ' })).code).toBe(ResponseCode.SUCCESS);
     }

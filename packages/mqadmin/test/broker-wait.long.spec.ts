@@ -148,7 +148,7 @@ it(
 );
 
 const READERS =
-  /^(get|list|export|query|preview|print|consume|topic|is)|(Status|List|History|RT|Stats|All)$|^(doctor|producer.*|allocateMQ)$/;
+  /^(get|list|export|query|preview|print|consume|topic|is)|(Status|List|History|RT|Stats|All)$|^(doctor|producer.*|allocateMQ|retention)$/;
 /** They change only name servers or controllers. */
 const WITHOUT_BROKERS = `addControllerPeer cleanBrokerMetadata deleteKvConfig electMaster removeControllerPeer
 restoreControllerState saveControllerState switchMasters updateControllerConfig updateKvConfig updateNamesrvConfig
@@ -168,6 +168,7 @@ it('precedes every change at a broker', async () => {
           offset: 0,
           all: true,
           ...(entry.name === 'giveUpMessages' && { broker: 'a', topic: 't' }),
+          ...(entry.name === 'keepFiles' && { broker: 'a' }),
         };
     // The change itself fails, because this client has no other methods.
     await entry

@@ -55,6 +55,15 @@ export type {
   SyncStateChange,
   UnlistedBroker,
 } from './bodies/replication';
+export {
+  KEPT_FILES,
+  KEPT_FILES_KEY,
+  RESERVE_TIME,
+  reserveHoursOf,
+  type KeptFilesState,
+  type QueueFloorsPage,
+  type Retention,
+} from './bodies/retention';
 export { controllerMembers } from './controller-members';
 export { RESEND_FLAG, HOP, SEND_ID, SEND_ID_PROPERTY, SendIds, ForwardingHeader } from './forwarding';
 export { internalAddressFallback, internalAddressOf } from './internal-address';

@@ -9,6 +9,8 @@ export const RELEASE_COMMANDS = {
   'lite-group': GIVE_UP_GROUP,
   topic: GIVE_UP_TOPIC,
   'dead-letters': GIVE_UP_TOPIC,
+  // It shows the retention, and the command that shortens it.
+  retention: 'retention -t {topic}',
   pending: 'giveUpMessages -b {brokerName} --pending {workWord}',
 } as const;
 

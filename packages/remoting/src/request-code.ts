@@ -179,6 +179,13 @@ export const RequestCode = {
   GIVE_UP_MESSAGES: 30034,
   /** BatonMQ extension: lets a full disk delete one kind of the broker's pending messages. */
   GIVE_UP_PENDING: 30035,
+  /** BatonMQ extension: for how long a broker keeps its topics, and what fills its disk. */
+  GET_RETENTION: 30036,
+  /** BatonMQ extension: whether a replica group saves needed messages beside its log. */
+  SET_KEPT_FILES: 30037,
+  /** Between replicas: what readers need of each queue, and the records that a replica lacks. */
+  GET_QUEUE_FLOORS: 30038,
+  READ_KEPT_RECORDS: 30039,
   /** The corrupt ranges of a broker's commit log. */
   GET_DAMAGE: 30040,
   GIVE_UP_DAMAGE: 30041,

@@ -16,12 +16,13 @@ export const mqadminReference = () =>
   );
 
 function describe({ name, description, load }) {
-  const { flags, destructive } = load();
+  const { flags, destructive, mayBeDestructive } = load();
   const options = Object.values(flags);
   const required = options.filter((flag) => flag.required).map(({ definition }) => definition.replace(/, --\S+/, ''));
   return [
     `### ${name}`,
-    sentence(description) + (destructive ? ' Asks for confirmation; takes `--dry-run` and `--yes`.' : ''),
+    sentence(description) +
+      (destructive || mayBeDestructive ? ' Asks for confirmation; takes `--dry-run` and `--yes`.' : ''),
     `\`\`\`\n${['mqadmin', name, ...required, '[options]'].join(' ')}\n\`\`\``,
     options.length > 0 &&
       table(

@@ -1,4 +1,5 @@
 import { RequestCode } from '@batonmq/remoting';
+import { settle } from '../../support/raw-client';
 import { Group } from '../../support/replica-group';
 
 it.each(['false', 'true'])('a slave keeps a popped message and redelivers it as master: order=%s', async (order) => {
@@ -21,7 +22,7 @@ it.each(['false', 'true'])('a slave keeps a popped message and redelivers it as 
   await group.fill();
   expect(await pop()).toMatchObject({ code: 0 });
   await world.run(12_000);
-  await Promise.all([group.slave.service!.store.deleteExpired(), world.run(1000)]);
+  await settle(group.cluster, group.slave.service!.store.deleteExpired());
   await group.failOver();
   await world.run(30_000);
   expect(await pop()).toMatchObject({ code: 0 });

@@ -7,10 +7,18 @@ export const FILE_BYTES = 16_384;
 export const PASSES_MS = 30_000;
 export const DAYS_MS = 4 * 86_400_000;
 
-/** A group with no durability key set. The group `billing` has read the first message of `orders`, and is offline. */
+/**
+ * A group with no durability key set, which keeps no files unless it is told to. The group `billing` has read the first
+ * message of `orders`, and is offline.
+ */
 export async function fillingDisk(options: Parameters<typeof clientFixture>[0] = {}) {
   const unset = { allAckInSyncStateSet: undefined, flushDiskType: undefined, haMaxTimeSlaveNotCatchup: undefined };
-  const brokerProperties = { ...unset, recallMessageEnable: 'true', ...options.brokerProperties };
+  const brokerProperties = {
+    ...unset,
+    recallMessageEnable: 'true',
+    keepFilesInNewGroup: 'false',
+    ...options.brokerProperties,
+  };
   const fixture = await clientFixture({ pace: 'default', network: { lossRate: 0 }, ...options, brokerProperties });
   const { cluster, producer, admin, run } = fixture;
   const master = () => cluster.master!.service!;

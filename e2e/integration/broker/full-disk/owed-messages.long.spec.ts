@@ -205,7 +205,7 @@ describe('what holds the log', () => {
   });
 
   it('a popped message, which is delivered again on the full disk and then acknowledged', async () => {
-    const at = await PopScenario.start({}, 2);
+    const at = await PopScenario.start({ keepFilesInNewGroup: 'false' }, 2);
     const fill = (percent: number): void => {
       for (const { machine } of at.cluster.brokers) machine.disk.foreignBytes = machine.disk.capacityBytes * percent;
     };

@@ -55,7 +55,7 @@ it('a sync of all queues appends to their uncached ends in slices', async () => 
 });
 
 it('deleteExpiredCommitLog awaits the scan of many timers, and names what keeps a file', async () => {
-  const cold = await ColdGroup.start(1, { mappedFileSizeCommitLog: String(128 << 10) });
+  const cold = await ColdGroup.start(1, { mappedFileSizeCommitLog: String(128 << 10), keepFilesInNewGroup: 'false' });
   await cold.age();
   const { log } = cold.broker.store;
   const timersFile = log.maxOffset() - (log.maxOffset() % log.fileSize);

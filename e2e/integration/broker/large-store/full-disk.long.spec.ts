@@ -56,7 +56,7 @@ describe('a replica that has deleted unexpired files', () => {
     (await cold.run(cold.admin.doctor({ gracePeriodMs: 0 }))).warnings.filter(({ kind }) => kind === 'missing-files');
 
   beforeEach(async () => {
-    cold = await ColdGroup.start(1, { ...KEYS, cleanFileForciblyEnable: 'true' });
+    cold = await ColdGroup.start(1, { ...KEYS, cleanFileForciblyEnable: 'true', keepFilesInNewGroup: 'false' });
     await commit(0);
   });
 

@@ -122,7 +122,7 @@ describe('a lite topic', () => {
     files.remove('/store/lmqstart');
     slave.kill();
     slave.start();
-    await until(() => cluster.isComplete());
+    await until(() => slave.service?.role.current === 'slave');
     expect(ends('a')).toEqual([2, 2]);
   });
 

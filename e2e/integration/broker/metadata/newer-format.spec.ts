@@ -10,6 +10,8 @@ import { Group, METADATA_TOPIC, coreOf } from '../../support/metadata-group';
 import { settle } from '../../support/raw-client';
 
 const NEWER = FORMAT_VERSION + 1;
+/** Kept files would raise the store format. */
+const OLD_GROUP = { keepFilesInNewGroup: 'false' };
 const REFUSAL = /cannot follow a master with a newer format/;
 
 const asLaterRelease = ({ store }: BrokerCore): void => void Object.assign(store.format, { known: NEWER });
@@ -37,7 +39,7 @@ it('marks each metadata record with the format of its body', async () => {
 
 it('does not elect a slave without a topic that was confirmed in a newer format', async () => {
   allowErrorLogs(REFUSAL);
-  const group = await Group.start({ allAckInSyncStateSet: 'true' });
+  const group = await Group.start({ ...OLD_GROUP, allAckInSyncStateSet: 'true' });
   const { master, slave, cluster } = group;
   const logEnd = coreOf(slave).store.log.maxOffset();
   writeNewerRecords(coreOf(master));
@@ -77,7 +79,7 @@ it('keeps a slave out while only files have the newer format, and admits it afte
 });
 
 it('excludes no slave because of an upgrade alone', async () => {
-  const group = await Group.start();
+  const group = await Group.start(OLD_GROUP);
   const { master, slave } = group;
   asLaterRelease(coreOf(master));
   await group.createTopic('Payments');
@@ -88,7 +90,7 @@ it('excludes no slave because of an upgrade alone', async () => {
 
 it('stops a classic slave in front of a newer record', async () => {
   allowErrorLogs(REFUSAL);
-  const cluster = new SimulatedCluster({ seed: 1, brokers: 2, classic: 'ASYNC_MASTER' });
+  const cluster = new SimulatedCluster({ seed: 1, brokers: 2, classic: 'ASYNC_MASTER', brokerProperties: OLD_GROUP });
   await cluster.start();
   const [master, slave] = cluster.brokers.map(coreOf) as [BrokerCore, BrokerCore];
   const logEnd = master.store.log.maxOffset();
@@ -100,7 +102,7 @@ it('stops a classic slave in front of a newer record', async () => {
 });
 
 it('takes no format from the first byte of a record that no master has marked', async () => {
-  const group = await Group.start();
+  const group = await Group.start(OLD_GROUP);
   const { store } = coreOf(group.master);
   const [genuine] = store.read(METADATA_TOPIC, 0, 0, { maxCount: 1 }).messages;
   const body = Buffer.concat([Buffer.of(NEWER), genuine!.body.subarray(1)]);

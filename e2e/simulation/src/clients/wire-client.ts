@@ -33,6 +33,8 @@ interface Transport {
 }
 
 const TIMEOUT_MS = 3500;
+/** A slave waits for two copies of the consumer offsets before each batch of files that it converts. */
+const CLEANING_TIMEOUT_MS = 30_000;
 const EMPTY = Buffer.alloc(0);
 
 /**
@@ -61,7 +63,8 @@ export class WireClient {
     const request = { code, header: Object.fromEntries(textEntries(fields)), body: bytes };
     const signed = this.credentials === undefined ? request : signWith(host.checksums, this.credentials)(request);
     const address = this.address();
-    const reply = await remoting.invoke(address, signed, TIMEOUT_MS).then(replyOf, noReply);
+    const timeoutMs = code === RequestCode.DELETE_EXPIRED_COMMITLOG ? CLEANING_TIMEOUT_MS : TIMEOUT_MS;
+    const reply = await remoting.invoke(address, signed, timeoutMs).then(replyOf, noReply);
     if (!reply.ok && reply.code !== ResponseCode.PULL_NOT_FOUND && reply.code !== ResponseCode.POLLING_TIMEOUT) {
       note(`request ${code} to ${address}: ${reply.code} ${reply.remark}`);
     }

@@ -75,6 +75,22 @@ export class Operator {
     });
   }
 
+  /** Call repeatedly during a recovery. A learner that an operator has made master is not elected again by itself. */
+  attendToFormerLearnerMaster(): void {
+    const { cluster } = this.environment;
+    const group = cluster.groupState();
+    // Only that makes a learner a member.
+    const isLearnerMember = ({ service }: SimulatedNode<Broker>): boolean =>
+      service?.core.config.asyncLearner === true && group?.syncStateSet.includes(service.core.role.replicaId) === true;
+    if (this.isAttending || group?.masterBrokerId !== undefined || !cluster.brokers.some(isLearnerMember)) return;
+    this.isAttending = true;
+    void this.restoreService()
+      .catch((error: unknown) => this.environment.fail(String(error)))
+      .then(() => {
+        this.isAttending = false;
+      });
+  }
+
   /** Call after all faults have healed. A replaced disk is lasting damage, until its remedy has been applied. */
   async expectNoFindings(): Promise<void> {
     const { environment, machine } = this;

@@ -32,6 +32,8 @@ export const FILE_KINDS = {
   'compacted records': /^compaction\/compactionLog\/.*\/\d+$/,
   'compacted units': /^compaction\/compactionCq\/.*\/\d+$/,
   'the checkpoint of compaction': /^compaction\/position-checkpoint(\.bak|\.sum)?$/,
+  'a kept file': /^kept\/\d+-[\da-f]+$/,
+  'the list of kept files': /^kept\.json$/,
   'the metadata journal': /^config\/tables-\d+\.journal(\.bak)?$/,
   'the metadata key': /^config\/metadata\.key$/,
   'the consumer offsets': /^config\/(lmqC|c)onsumerOffset\.json$/,
@@ -54,7 +56,7 @@ export type Damage = (typeof DAMAGES)[number];
 
 /** The error-level lines with which a broker reports damage. */
 export const DAMAGE_LOGS =
-  /corrupt|TIERED_LOCAL_CORRUPT|is damaged|unreadable|missing and must be restored|gap in consume queue|key index is being rebuilt|timer log does not have|derived state.*it does not exist|LMQ index is incomplete/;
+  /corrupt|TIERED_LOCAL_CORRUPT|is damaged|kept file|unreadable|missing and must be restored|gap in consume queue|key index is being rebuilt|timer log does not have|derived state.*it does not exist|LMQ index is incomplete/;
 
 /** The files of a store by kind. @throws Error if a kind is unknown, so that no new file escapes the tests */
 export function filesByKind(files: Files): Map<FileKind, string[]> {

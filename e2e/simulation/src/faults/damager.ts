@@ -40,6 +40,10 @@ export class Damager {
       cluster.candidates().includes(cluster.brokerIdOf(name) ?? -1) &&
       service?.role.epoch === own.role.epoch &&
       service.store.dispatchedOffset() >= own.store.log.maxOffset();
+    const hasAllKept = ({ service }: SimulatedNode<Broker>): boolean => service?.core.kept.state === 'complete';
+    if (this.path?.startsWith('/store/kept') === true) {
+      return cluster.brokers.some((one) => isCopy(one) && hasAllKept(one));
+    }
     return !this.fault.isInLog || cluster.brokers.some(isCopy);
   }
 

@@ -89,7 +89,8 @@ export function planScenario(seed: number): ScenarioPlan {
 function drawCrowdedDisks(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
   const { brokerProperties = {} } = plan.cluster;
   const hasNoKey = 'flushDiskType' in brokerProperties && brokerProperties['flushDiskType'] === undefined;
-  const isDrawn = hasFaults(plan) && !plan.settings.includes('high-rate') && prng.chance(hasNoKey ? 0.6 : 0.1);
+  const chance = hasNoKey || plan.workloads.includes('kept-files') ? 0.6 : 0.1;
+  const isDrawn = hasFaults(plan) && !plan.settings.includes('high-rate') && prng.chance(chance);
   return isDrawn ? withCrowdedDisks(plan, prng) : plan;
 }
 

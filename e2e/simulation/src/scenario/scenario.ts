@@ -208,6 +208,7 @@ class Scenario {
     await environment.untilHealthy('the group is complete again', () => {
       runner.restartFailedStarts();
       operator.attendToExpiredReplicas();
+      operator.attendToFormerLearnerMaster();
       return runner.isIdle();
     });
     stopLoad();

@@ -7,6 +7,7 @@ import { filters } from './filters';
 import { groupStarts } from './group-starts';
 import { groups } from './groups';
 import { hostileTenant } from './hostile-tenant';
+import { keptFiles } from './kept-files';
 import { liteBursts } from './lite-bursts';
 import { liteExclusive, liteExpiry, liteTopics } from './lite-topics';
 import { offsetResets } from './offset-resets';
@@ -63,6 +64,7 @@ export const workloads: readonly Workload[] = [
   offsetResets,
   hostileTenant,
   quotas,
+  keptFiles,
   stoppedGroup,
   firstGroup,
   absentMember,

@@ -27,9 +27,12 @@ export const repair: Workload = {
       return ok;
     });
     context.verify(async () => {
-      const { body, offset } = random.pick(
-        stored.splice(0).filter((one) => !context.losses.includes(topic.name, one.body)),
-      );
+      // A message that is only in a kept file by now is the matter of that workload.
+      const logStart = Math.max(...cluster.brokers.map(({ service }) => service?.store.log.minOffset() ?? 0));
+      const confirmed = stored.splice(0).filter((one) => !context.losses.includes(topic.name, one.body));
+      const inLog = confirmed.filter(({ offset }) => offset >= logStart);
+      if (confirmed.length > 0 && inLog.length === 0) return;
+      const { body, offset } = random.pick(inLog);
       const { name, service } = random.pick(cluster.brokers);
       if (service === undefined) throw new Error(`${name} is not running`);
       const { files } = service.core.host;

@@ -7,6 +7,7 @@ export const everyAction = (brokerId: number, masterEpoch: number) => ({
   switchMaster: { cluster: 'DefaultCluster', brokerName: 'broker-a', brokerId, masterEpoch },
   createTopic: { name: 'new', cluster: 'DefaultCluster', messageType: 'NORMAL', ...topic },
   updateTopic: { name: 'orders', ...topic },
+  setRetention: { name: 'orders', hours: 1 },
   deleteTopic: { name: 'orders' },
   createGroup: { name: 'new', cluster: 'DefaultCluster', ...group },
   updateGroup: { name: 'billing', ...group },

@@ -63,7 +63,7 @@ export function topicTests(scene: Scene<LocalCluster>, shop: () => Shop): void {
     expect(await tab.perform('Edit', { 'Write queues': '3', Permission: 'Read only' })).toBe('Saved invoices');
     expect(await config()).toMatchObject({ writeQueueNums: 3, readQueueNums: 3, perm: 4, attributes });
     await soon('the settings', async () =>
-      expect(await tab.rows('Settings')).toEqual([['broker-a', '3', '3', 'Read only']]),
+      expect(await tab.rows('Settings')).toEqual([['broker-a', '3', '3', 'Read only', '–']]),
     );
 
     await tab.begin('Delete', { 'Type invoices to confirm': 'invoice' });

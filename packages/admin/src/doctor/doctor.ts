@@ -13,6 +13,7 @@ import { closedMasters, formerlyUnreachable, unfitReplicas } from './checks/fitn
 import { gaps } from './checks/gaps';
 import { groupSettings } from './checks/group-settings';
 import { completeness, registeredGroups } from './checks/inventory';
+import { groupsThatCouldKeepFiles, ignoredReserveTimes, incompleteKeptFiles } from './checks/kept-files';
 import { lagWarnings } from './checks/lag';
 import { reachedLimits, reachedProxyLimits } from './checks/limits';
 import { olderDiscards, pastLossesIn, recentLosses } from './checks/losses';
@@ -81,6 +82,7 @@ const CHECKS: readonly Check[] = [
   spaceHolders,
   deletedForSpace,
   corruption,
+  incompleteKeptFiles,
   tieredStorage,
   enoughInSync,
   rejections,
@@ -130,11 +132,13 @@ const WARNINGS: readonly Check[] = [
   missingFiles,
   mixedFlushing,
   otherSettings,
+  ignoredReserveTimes,
   unwritableTopics,
   duplicateClientIds,
   expiringCertificates,
   olderDiscards,
   // These come last, because a cluster may have them for its whole life.
+  groupsThatCouldKeepFiles,
   lossySettings,
   replicaPlacement,
   controllerPlacement,

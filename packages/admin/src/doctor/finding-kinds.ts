@@ -6,6 +6,7 @@ import { MIGRATION_KINDS } from './kinds/migration-kinds';
 import { RELEASE_KINDS } from './kinds/release-kinds';
 import { REPLICA_KINDS } from './kinds/replica-kinds';
 import { REPORT_KINDS } from './kinds/report-kinds';
+import { RETENTION_KINDS } from './kinds/retention-kinds';
 import { SIGNAL_KINDS } from './kinds/signal-kinds';
 import { SPACE_KINDS } from './kinds/space-kinds';
 import { SYMPTOM_KINDS } from './kinds/symptom-kinds';
@@ -22,6 +23,7 @@ export const FINDING_KINDS = {
   ...REPLICA_KINDS,
   ...BROKER_KINDS,
   ...SPACE_KINDS,
+  ...RETENTION_KINDS,
   ...RELEASE_KINDS,
   ...MIGRATION_KINDS,
   ...CONSUMER_KINDS,

@@ -34,6 +34,10 @@ export const REMEDY_COMMANDS = {
   $giveUpBacklog: RELEASE_COMMANDS.group,
   $giveUpTopic: RELEASE_COMMANDS.topic,
   $giveUpPending: RELEASE_COMMANDS.pending,
+  $retention: RELEASE_COMMANDS.retention,
+  $keepFiles: 'keepFiles -b {name}',
+  $previewKeepFiles: 'keepFiles -b {name} --dry-run',
+  $stopKeepingFiles: 'keepFiles -b {name} --off',
 } as const;
 
 /** Address lists are always quoted, so that a command still works after the operator has added `;` and an address. */

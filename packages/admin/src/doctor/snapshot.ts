@@ -98,6 +98,8 @@ export interface IncompleteReplica {
   readonly brokerName: string;
   readonly source: string;
   readonly neededFiles: number;
+  /** Whether some of those are kept files. */
+  readonly lacksKeptFiles?: boolean;
 }
 
 /** What a server of any kind says about itself, or why it could not be asked. */

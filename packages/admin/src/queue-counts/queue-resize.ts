@@ -39,8 +39,12 @@ export class QueueResize {
     private readonly options: ResizeOptions,
   ) {}
 
-  /** Call it before any master is changed. @throws BatonError HIDES_MESSAGES */
-  async prepare(changes: readonly QueueChange[]): Promise<void> {
+  /**
+   * Call it before any master is changed.
+   * @param confirm awaited after the checks, and before the first effect
+   * @throws BatonError HIDES_MESSAGES
+   */
+  async prepare(changes: readonly QueueChange[], confirm?: () => Promise<void>): Promise<void> {
     const { expansion, options } = this;
     const problems = (await mapLimited(changes, (change) => this.problemsOf(change))).flat();
     if (problems.length > 0 && !options.allowsUnread) {
@@ -48,6 +52,7 @@ export class QueueResize {
         hint: `keep at least as many read queues as write queues; to accept unread messages, ${options.howToAllow}`,
       });
     }
+    await confirm?.();
     // A broker cannot know a stopped group that has so far read only at other replica groups.
     const removals = options.allowsUnread ? [] : changes.filter(removesQueues);
     await mapLimited(removals, ({ master, before }) => expansion.startReaders(master, before as TopicConfig));

@@ -18,6 +18,7 @@ export interface LogReport {
   readonly logStart?: number | undefined;
   /** See `StorageCondition`. */
   readonly unexpiredStart?: number | undefined;
+  readonly hasKeptFiles?: true | undefined;
   readonly isLowOnSpace?: true | undefined;
 }
 
@@ -66,13 +67,16 @@ export class LogReporter {
 
   report(): LogReport {
     const condition = this.log.condition?.();
-    const logStart = this.log.minOffset();
+    // Such a replica serves all that a log from 0 on would, and a controller of any release understands that.
+    const hasAll = condition?.hasAllKept === true;
+    const logStart = hasAll ? 0 : this.log.minOffset();
     // Not the confirm offset: that may lie inside a message, which a restarted replica has rightly truncated.
     const always = {
       acknowledgedOffset: acknowledgedEnd(this.log),
       isDamaged: this.log.isDamaged?.() || undefined,
       logStart: logStart > 0 ? logStart : undefined,
-      unexpiredStart: logStart < 0 ? undefined : condition?.unexpiredStart,
+      unexpiredStart: logStart < 0 ? undefined : hasAll ? 0 : condition?.unexpiredStart,
+      hasKeptFiles: (hasAll && condition.hasKeptFiles) || undefined,
       isLowOnSpace: condition?.isLowOnSpace || undefined,
     };
     if (this.isCurrent) return always;

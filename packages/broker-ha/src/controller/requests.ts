@@ -54,6 +54,7 @@ export function heartbeatRequest(names: Names, values: HeartbeatValues): Outgoin
     isLowOnSpace: values.isLowOnSpace,
     logStart: values.logStart,
     unexpiredStart: values.unexpiredStart,
+    hasKeptFiles: values.hasKeptFiles,
     heartbeatTimeoutMills: values.timeoutMs,
     electionPriority: values.priority,
     leaving: values.leaving,

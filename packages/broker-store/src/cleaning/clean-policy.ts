@@ -14,8 +14,11 @@ export function cleaningModeOf(options: { readonly cleanFileForciblyEnable?: boo
   return options.cleanFileForciblyEnable ? 'forced' : 'never';
 }
 
-/** A file is `expired` by a `fileReservedTime` that is set, and only `old` by the default. */
-export type FileAge = 'young' | 'old' | 'expired';
+/**
+ * A file is `expired` by a `fileReservedTime` that is set, and only `old` by the default. An old file is `savable` if
+ * its needed records can go to kept files.
+ */
+export type FileAge = 'young' | 'old' | 'savable' | 'expired';
 
 /**
  * What happens to the oldest log file. Retention holds apply in addition.
@@ -31,6 +34,9 @@ const RULES: readonly (readonly [FileAge, CleaningMode | 'any', atLeast: Fullnes
   ['old', 'forced', Fullness.SHORT, 'for-space'],
   ['old', 'any', Fullness.NEEDED, 'for-space'],
   ['old', 'any', Fullness.ROOMY, 'if-unneeded'],
+  ['savable', 'forced', Fullness.SHORT, 'for-space'],
+  ['savable', 'any', Fullness.NEARLY_FULL, 'for-space'],
+  ['savable', 'any', Fullness.ROOMY, 'if-unneeded'],
   ['young', 'forced', Fullness.SHORT, 'delete'],
   ['young', 'unowed', Fullness.NEARLY_FULL, 'if-unowed'],
   ['young', 'unowed', Fullness.SHORT, 'if-unneeded'],

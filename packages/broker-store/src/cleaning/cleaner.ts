@@ -15,11 +15,13 @@ import {
   verdictOf,
   type CleaningMode,
   type FileAge,
+  type Verdict,
 } from './clean-policy';
 import { nextDiscarded } from './discarded-files';
 import { DiskGauge } from './disk-gauge';
 import { ExpiryClock } from './expiry-clock';
 import { Fullness, fullnessOf } from './fullness';
+import { SavingPass, keptDirectoryOf, type DueLog } from './log-saver';
 import { UNKNOWN_NEEDS, type NeededLog, type OwedLog } from './owed-log';
 import { RetentionHolds, type RetentionHold } from './retention-holds';
 import { findUnexpiredStart, storeTimeAt } from './unexpired-start';
@@ -36,6 +38,7 @@ const CATCH_UP_PAUSE_MS = 10_000;
 
 export const STOPPED = 'the store is not running';
 const STILL_OWED = 'it has messages that may be unread; they expire only if fileReservedTime is set';
+const STILL_RESERVED = 'it may have messages of a topic whose reserve.time is longer';
 
 const atLeast = (fullness: Fullness, least: Fullness): Fullness => (fullness > least ? fullness : least);
 
@@ -201,12 +204,14 @@ export class Cleaner {
     const isTime = cause !== 'periodic' || isDeleteHour(this.options.deleteWhen, new Date(nowMs).getHours());
     const isWanted = isTime || this.needsSpace();
     let result: CleaningResult = { deletedFiles: 0 };
+    const saving = new SavingPass(this.owed?.saver);
     if (isWanted || this.log.min < this.emptyBelow) {
       // Backups go first, so that they never cost a file of the log. A copy may run before the clock is set.
       this.removing = this.removeBackups(cause === 'copy' ? -Infinity : nowMs)
         // What is needed can depend on which files have expired.
         .then(() => this.updateUnexpiredStart(expiryMs))
-        .then(() => this.removeLogFiles(ports, isWanted ? expiryMs : -Infinity, cause))
+        .then(() => this.removeLogFiles(ports, isWanted ? expiryMs : -Infinity, cause, saving))
+        .then((removed) => this.shrinkKeptFiles(removed, saving))
         .finally(() => {
           this.removing = undefined;
         });
@@ -216,7 +221,7 @@ export class Cleaner {
     // Writes are rejected only if the deletions have not made room.
     const fullness = this.measure();
     this.setDiskFull(fullness >= Fullness.FULL);
-    const isStuck = result.deletedFiles === 0 && fullness >= Fullness.SHORT;
+    const isStuck = result.deletedFiles === 0 && !saving.hasFreed && fullness >= Fullness.SHORT;
     this.stuckSinceMs = isStuck ? this.host.clock.monotonicMs() : -Infinity;
     this.durableMin = this.log.min;
     await this.dependents.run();
@@ -285,6 +290,7 @@ export class Cleaner {
       for (const directory of [
         ...logDirectories(options.storePathCommitLog),
         `${options.storePathRootDir}/compaction`,
+        keptDirectoryOf(options),
       ]) {
         const isDue = (madeMs: number): boolean =>
           madeMs <= expiryMs ||
@@ -303,7 +309,12 @@ export class Cleaner {
   }
 
   /** Deletes files oldest first, stopping at the first one to retain. The newest file is always retained. */
-  private async removeLogFiles(ports: CleaningPorts, expiryMs: number, cause: CleaningCause): Promise<CleaningResult> {
+  private async removeLogFiles(
+    ports: CleaningPorts,
+    expiryMs: number,
+    cause: CleaningCause,
+    saving: SavingPass,
+  ): Promise<CleaningResult> {
     const { log, options, mode } = this;
     const isForced = mode === 'forced' && this.measure() >= Fullness.SHORT;
     const { masterStart, lastMs } = this.catchUp;
@@ -332,23 +343,32 @@ export class Cleaner {
           return { deletedFiles, obstacle: 'its messages are not in synced consume queues yet' };
         }
 
-        // Each of these two steps waits, so the file is judged again afterwards.
+        // Each of these steps waits, so the file is judged again afterwards.
         if (isYoung && verdict === 'delete' && !hasWarned) {
           hasWarned = true;
           await this.beforeForcedDeletion?.();
           continue;
         }
-        const mayStillMove = mode === 'unowed' && isShort && needs?.hasMoved !== true;
-        if (verdict === 'if-unneeded' || verdict === 'if-unowed') {
+        const isSaved = end <= saving.kept.below;
+        const save = (): Promise<boolean> => saving.ask(log.min, this.dueLog(verdict, isShort, deletedFiles));
+        const mayStillMove = mode === 'unowed' && isShort && !isSaved && needs?.hasMoved !== true;
+        // Which owed messages must go for space is then the saver's decision, even if it cannot decide now.
+        const waitsForSaver = age === 'savable' && mode !== 'forced' && !this.gauge.isWithoutSpace();
+        if (!isSaved && (verdict === 'if-unneeded' || verdict === 'if-unowed' || waitsForSaver)) {
           if (needs === undefined || mayStillMove) {
             needs = await this.findNeeds(mayStillMove ? Math.max(1, options.deleteFileBatchMax - deletedFiles) : 0);
             continue;
           }
           const keptFrom = verdict === 'if-unneeded' ? needs.neededFrom : needs.owedFrom;
+          if (end > needs.neededFrom && (await save())) continue;
           if (end > keptFrom) return isYoung ? { deletedFiles } : { deletedFiles, obstacle: STILL_OWED };
+        } else if (!isSaved && hasContent) {
+          const hasReserved = this.owed?.saver?.hasReserved === true;
+          if ((hasReserved || verdict === 'for-space') && (await save())) continue;
+          if (hasReserved) return { deletedFiles, obstacle: STILL_RESERVED };
         }
 
-        const mayLose = verdict !== 'delete' && end > (needs?.neededFrom ?? 0);
+        const mayLose = verdict !== 'delete' && (isSaved ? saving.kept.mayLose : end > (needs?.neededFrom ?? 0));
         const reportLoss = mayLose ? await this.owed?.beforeLoss(end) : undefined;
         const obstacle = await this.removeUnlessHeld(ports, isYoung, isForced || (isYoung && verdict === 'delete'));
         if (obstacle !== undefined && mayStillMove) {
@@ -356,6 +376,7 @@ export class Cleaner {
           needs = await this.findNeeds(options.deleteFileBatchMax);
           continue;
         }
+        if (obstacle !== undefined && !isSaved && (await save())) continue;
         // An unexpired file is due only if its deletion is forced.
         if (obstacle !== undefined) {
           return isYoung && verdict !== 'delete' ? { deletedFiles } : { deletedFiles, obstacle };
@@ -375,7 +396,27 @@ export class Cleaner {
 
   private ageOfOldest(expiryMs: number): FileAge {
     if (this.oldestFileMs() > expiryMs) return 'young';
-    return this.keepsOwed ? 'old' : 'expired';
+    if (!this.keepsOwed) return 'expired';
+    return this.owed?.saver?.isOn === true ? 'savable' : 'old';
+  }
+
+  private dueLog(verdict: Verdict, isShort: boolean, deletedFiles: number): DueLog {
+    const { log, options } = this;
+    const lastStart = log.series.startOf(log.end - 1);
+    const expiredEnd = Math.max(this.unexpiredStart, log.min + log.fileSize);
+    const dueOffset = isShort && this.mode !== 'never' ? lastStart : Math.min(lastStart, expiredEnd);
+    const wantedFiles = Math.max(1, options.deleteFileBatchMax - deletedFiles);
+    return { wantedOffset: Math.min(dueOffset, log.min + wantedFiles * log.fileSize), dueOffset, verdict };
+  }
+
+  /** The kept files may be what fills the disk. */
+  private async shrinkKeptFiles(removed: CleaningResult, saving: SavingPass): Promise<CleaningResult> {
+    const { log } = this;
+    const isStuck = removed.deletedFiles === 0 && !saving.hasAsked && !this.isStopped;
+    if (isStuck && this.owed?.saver?.hasFiles === true && this.measure() >= Fullness.SHORT) {
+      await saving.ask(log.min, { ...this.dueLog('keep', true, 0), wantedOffset: log.min });
+    }
+    return removed;
   }
 
   /** @param wantedFiles out of so many of the oldest files, a few records may be moved first */

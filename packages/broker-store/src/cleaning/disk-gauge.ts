@@ -3,6 +3,7 @@ import { logDirectories, type ResolvedOptions } from '../options';
 import { Fullness, fullnessOf, usedRatio } from './fullness';
 
 const RECENT_MS = 1000;
+const LEAST_BYTES = 2 ** 20;
 const NO_SPACE = { usedBytes: 1, availableBytes: 0 };
 
 /** Measures how full a store's volumes are. */
@@ -32,6 +33,12 @@ export class DiskGauge {
   recent(): Fullness {
     const isRecent = this.host.clock.monotonicMs() - this.last.atMs < RECENT_MS;
     return isRecent && !this.log.isOutOfSpace ? this.last.fullness : this.fullness();
+  }
+
+  /** Whether not even a few small files can be written. */
+  isWithoutSpace(): boolean {
+    const leastBytes = Math.min(LEAST_BYTES, this.options.mappedFileSizeCommitLog);
+    return this.log.isOutOfSpace || this.measure(({ availableBytes }) => Number(availableBytes < leastBytes)) === 1;
   }
 
   /** Like `fullness`, after one more percent of each volume has been used. */

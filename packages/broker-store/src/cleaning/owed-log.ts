@@ -1,3 +1,5 @@
+import type { LogSaver } from './log-saver';
+
 /** Where the records begin that readers still need. Both are commit log offsets, and 0 if that is unknown. */
 export interface NeededLog {
   /** Nothing below it is owed. */
@@ -12,6 +14,7 @@ export const UNKNOWN_NEEDS: NeededLog = { owedFrom: 0, neededFrom: 0 };
 export interface OwedLog {
   /** The `owedFrom` of the last search. */
   readonly owedFrom: number;
+  readonly saver?: LogSaver;
   /** It may first append a few records again, if they alone keep a file below `wantedOffset`. */
   releaseBelow(wantedOffset: number): Promise<NeededLog>;
   /**

@@ -30,8 +30,6 @@ export function parseSegmentName(name: string): { start: number; epoch: number }
   return { start, epoch };
 }
 
-export const chunkName = (chunk: number): string => padded(chunk, 6);
-
 export const snapshotsFolder = (history: string): string => `${history}/snapshots/`;
 
 /** Later snapshots sort after earlier ones. */

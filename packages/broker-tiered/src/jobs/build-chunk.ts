@@ -1,6 +1,6 @@
 import type { Checksums } from '@batonmq/host';
-import { RecordHeader, FOUND, RecordCheck } from '@batonmq/message';
-import { ChunkBuilder, type EncodedChunk } from './chunk-builder';
+import { RecordHeader, FOUND, RecordCheck, parseLiteQueueName } from '@batonmq/message';
+import { ChunkBuilder, type EncodedChunk } from '@batonmq/broker-store/internals';
 
 /** Offsets are those of the commit log. */
 export interface ChunkInput {
@@ -25,11 +25,16 @@ export interface Chunk extends EncodedChunk {
   readonly lastMs: number;
 }
 
+/**
+ * Lite topics and their cursors are never read from the bucket, and leave no tombstone that would remove their rows.
+ */
+const isIndexed = (name: string): boolean => parseLiteQueueName(name) === undefined;
+
 /** Encodes the valid records at the start of `bytes`. */
 export function buildChunk(checksums: Checksums, { bytes, start, limit, fileEnd, path, deletions }: ChunkInput): Chunk {
   const header = new RecordHeader();
   const check = new RecordCheck(checksums, false);
-  const builder = new ChunkBuilder(deletions);
+  const builder = new ChunkBuilder(deletions, isIndexed);
   const crcs: number[] = [];
   let at = 0;
   let firstMs = Number.MAX_SAFE_INTEGER;

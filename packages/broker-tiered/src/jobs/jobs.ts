@@ -1,5 +1,6 @@
 import type { Checksums } from '@batonmq/host';
-import { FRAME_HEADER_BYTES, decodeFrame } from '../format/frame';
+import { damageOfFrames } from '@batonmq/broker-store/internals';
+import { corruptObject } from '../errors';
 import type { Extent, ObjectStore } from '../object-store';
 import { buildChunk, type ChunkInput } from './build-chunk';
 
@@ -45,9 +46,8 @@ const jobs = {
   /** Like `get`, and verifies every frame. @throws TieredError TIERED_CORRUPT */
   async getFrames({ checksums, store, signal }: JobContext, { key, extent, path }: Place & { readonly path: string }) {
     const bytes = await store.get(key, extent, signal);
-    for (let at = 0; bytes !== undefined && (at === 0 || at < bytes.length);) {
-      at += FRAME_HEADER_BYTES + decodeFrame(checksums, path, (extent?.[0] ?? 0) + at, bytes.subarray(at)).length;
-    }
+    const damage = bytes && damageOfFrames(checksums, path, extent?.[0] ?? 0, bytes);
+    if (damage !== undefined) throw corruptObject(path, damage);
     return { bytes };
   },
 

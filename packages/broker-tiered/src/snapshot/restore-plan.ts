@@ -1,7 +1,8 @@
+import { type Segment, chunkName } from '@batonmq/broker-store/internals';
 import type { Bucket } from '../bucket';
-import { TABLES, sortedSegments, type CatalogState, type RemoteSegment } from '../catalog';
+import { TABLES, sortedSegments, type CatalogState } from '../catalog';
 import { TieredError } from '../errors';
-import { chunkName, parseSnapshotNames, snapshotsFolder, type SnapshotName } from '../format/paths';
+import { parseSnapshotNames, snapshotsFolder, type SnapshotName } from '../format/paths';
 import type { GroupOffsets, Snapshot } from './snapshot';
 
 export type LoadSnapshot = (path: string) => Promise<Snapshot>;
@@ -13,8 +14,8 @@ export interface RestorePoint {
   readonly snapshot: Snapshot;
   readonly state: CatalogState;
   /** Never empty. */
-  readonly segments: readonly RemoteSegment[];
-  readonly last: RemoteSegment;
+  readonly segments: readonly Segment[];
+  readonly last: Segment;
 }
 
 export const timeText = (ms: number): string => new Date(ms).toISOString();
@@ -32,7 +33,7 @@ export async function findRestorePoint(bucket: Bucket, load: LoadSnapshot, wante
     const snapshot = await load(snapshotsFolder(history) + newest.name);
     const rowsOf = <T>(name: string): T[] =>
       snapshot.rows.flatMap(([table, , row]) => (table === name ? [row as T] : []));
-    const segments = sortedSegments(rowsOf<RemoteSegment>(TABLES.segments));
+    const segments = sortedSegments(rowsOf<Segment>(TABLES.segments));
     const [state] = rowsOf<CatalogState>(TABLES.state);
     const last = segments.at(-1);
     if (state !== undefined && last !== undefined) points.push({ history, snapshots, snapshot, state, segments, last });
@@ -66,18 +67,14 @@ export function restoredOffsets(newest: readonly GroupOffsets[], covered: readon
 }
 
 /** The segments of the local log: whole files without a gap, from the one that contains `neededFrom` if possible. */
-export function localSegments(
-  segments: readonly RemoteSegment[],
-  neededFrom: number,
-  fileSize: number,
-): RemoteSegment[] {
+export function localSegments(segments: readonly Segment[], neededFrom: number, fileSize: number): Segment[] {
   const from = Math.min(neededFrom, segments.at(-1)?.start ?? 0);
   const afterGap = segments.findLast(({ start }, at) => start !== segments[at - 1]?.end)?.start ?? 0;
   return segments.filter(({ start }) => start >= Math.max(afterGap, from - (from % fileSize)));
 }
 
 /** Describes what the catalog lists but the bucket lacks, and the gaps between segments. */
-export async function missingObjects(bucket: Bucket, segments: readonly RemoteSegment[]): Promise<string[]> {
+export async function missingObjects(bucket: Bucket, segments: readonly Segment[]): Promise<string[]> {
   const problems: string[] = [];
   for (const [at, { start, end, folder, chunks, index, firstMs, lastMs }] of segments.entries()) {
     const previous = segments[at - 1]?.end ?? start;

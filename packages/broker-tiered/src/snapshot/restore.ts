@@ -1,19 +1,18 @@
 import { Broker, type BrokerSettings, type Capability } from '@batonmq/broker';
-import type { BrokerCore } from '@batonmq/broker/internals';
+import type { BrokerCore, SegmentReader } from '@batonmq/broker/internals';
 import { EpochFile } from '@batonmq/broker-ha/internals';
 import { storePaths } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { runToCompletion } from '@batonmq/host/internals';
 import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message';
+import { type Segment, logOffsetOf } from '@batonmq/broker-store/internals';
 import type { Bucket } from '../bucket';
-import { TABLES, type CatalogState, type RemoteSegment } from '../catalog';
+import { bucketReader } from '../bucket-reader';
+import { TABLES, type CatalogState } from '../catalog';
 import { TieredError } from '../errors';
-import { logOffsetOf } from '../format/block';
 import { newHistory, snapshotsFolder } from '../format/paths';
 import type { TieredSettings } from '../keys';
 import type { OpenObjectStore } from '../object-store';
-import { ReadCache } from '../read/read-cache';
-import { SegmentReader } from '../read/segment-reader';
 import {
   findRestorePoint,
   localSegments,
@@ -131,12 +130,7 @@ async function restore(
     await host.files.syncDirs([storePaths(config).root]);
     store.format.raiseTo(snapshot.header.storeFormat);
     installTables(core, point);
-    await copyLog(
-      core,
-      new SegmentReader(bucket, new ReadCache(config.tieredReadCacheSize, host.limits)),
-      local,
-      options,
-    );
+    await copyLog(core, bucketReader(bucket, config.tieredReadCacheSize, host.limits), local, options);
     await store.restoreQueueEnds(snapshot.queueEnds);
     for (const [topic, group, queues] of restoredOffsets(snapshot.offsets, covered?.offsets ?? [])) {
       for (const [queueId, offset] of queues) core.offsets.commit(topic, group, queueId, offset);
@@ -195,7 +189,7 @@ function installTables({ host, metadata }: BrokerCore, { snapshot, state, last }
 async function copyLog(
   { store }: BrokerCore,
   reader: SegmentReader,
-  segments: readonly RemoteSegment[],
+  segments: readonly Segment[],
   { onProgress }: RestoreOptions,
 ): Promise<void> {
   const start = segments[0]?.start ?? 0;

@@ -1,6 +1,6 @@
 import { nodeHost } from '@batonmq/host';
 import { FORMAT_VERSION, runToCompletion } from '@batonmq/host/internals';
-import { FRAME_HEADER_BYTES, payloadOf } from '../format/frame';
+import { FRAME_HEADER_BYTES, payloadOf } from '@batonmq/broker-store/internals';
 import { decodeSnapshot, encodePart, encodeSnapshot } from './snapshot';
 
 describe.each([undefined, 'secret'])('a snapshot with the secret %s', (secret) => {

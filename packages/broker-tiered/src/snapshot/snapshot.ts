@@ -1,9 +1,8 @@
 import type { MetadataChange } from '@batonmq/broker';
-import type { QueueEnd } from '@batonmq/broker-store/internals';
+import { type QueueEnd, FRAME_HEADER_BYTES, payloadOf, sealFrame } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
 import { FORMAT_VERSION, RELEASE, type Steps } from '@batonmq/host/internals';
 import { TieredError, corruptObject } from '../errors';
-import { FRAME_HEADER_BYTES, payloadOf, sealFrame } from '../format/frame';
 import { isUserTable } from './user-tables';
 
 const PLAIN = 1;

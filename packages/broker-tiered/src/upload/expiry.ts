@@ -1,7 +1,7 @@
 import type { MetadataChange } from '@batonmq/broker';
-import type { Catalog, RemoteQueue, RemoteQueues, RemoteSegment } from '../catalog';
-import { queueName, runPageOf, type Run } from '../format/segment-index';
-import type { SegmentReader } from '../read/segment-reader';
+import { type SegmentQueue, type Segment, queueName, runPageOf, type Run } from '@batonmq/broker-store/internals';
+import type { SegmentReader } from '@batonmq/broker/internals';
+import type { Catalog, RemoteQueues } from '../catalog';
 import type { UploadSession } from './upload-session';
 
 const QUEUES_PER_STEP = 1000;
@@ -18,9 +18,9 @@ interface ExpiryDeps {
  * writes whole files, so a file's segments expire together.
  */
 export function expiredSegments(
-  segments: readonly RemoteSegment[],
+  segments: readonly Segment[],
   limits: { readonly storedBeforeMs: number; readonly localStart: number; readonly fileSize: number },
-): RemoteSegment[] {
+): Segment[] {
   const { storedBeforeMs, localStart, fileSize } = limits;
   const kept = segments.find(({ end, lastMs }) => lastMs >= storedBeforeMs || end > localStart) ?? segments.at(-1);
   const keptFrom = kept === undefined ? 0 : kept.start - (kept.start % fileSize);
@@ -29,13 +29,13 @@ export function expiredSegments(
 
 /**
  * Finds where each queue begins after the expired segments.
- * @returns the catalog changes, for `UploadSession.commitInParts`
+ * @returns the catalog changes, for `UploadSession.commitInParts`, and the offset below which each queue loses messages
  * @throws TieredError
  */
 export async function planExpiry(
   deps: ExpiryDeps,
-  expired: readonly RemoteSegment[],
-): Promise<Iterable<MetadataChange>> {
+  expired: readonly Segment[],
+): Promise<{ changes: Iterable<MetadataChange>; lostBelow: (topic: string, queueId: number) => number }> {
   const { catalog, session } = deps;
   const keptFrom = expired.at(-1)?.end ?? 0;
 
@@ -53,7 +53,7 @@ export async function planExpiry(
 
   const runs = await firstRuns(deps, continued, keptFrom);
   const keptOf = (topic: string, queues: RemoteQueues): RemoteQueues => {
-    const kept: Record<string, RemoteQueue> = {};
+    const kept: Record<string, SegmentQueue> = {};
     for (const [queueId, queue] of Object.entries(queues)) {
       const run = runs.get(queueName(topic, Number(queueId)));
       if (queue.firstRun >= keptFrom) {
@@ -72,7 +72,12 @@ export async function planExpiry(
     yield catalog.stateTable.change('', { ...catalog.state, expiredBelow: keptFrom });
   }
 
-  return changes();
+  const lostBelow = (topic: string, queueId: number): number => {
+    const queue = catalog.queue(topic, queueId);
+    if (queue === undefined || queue.firstRun >= keptFrom) return 0;
+    return runs.get(queueName(topic, queueId))?.queueOffset ?? queue.endOffset;
+  };
+  return { changes: changes(), lostBelow };
 }
 
 /**

@@ -1,10 +1,10 @@
-import type { RemoteSegment } from '../catalog';
+import type { Segment } from '@batonmq/broker-store/internals';
 import { parseSnapshotNames, segmentFolder, snapshotName } from '../format/paths';
 import { expiredSegments } from './expiry';
 import { obsoleteSnapshots, orphanedSegments } from './garbage';
 
 const FILE = 1000;
-const segment = (start: number, end: number, lastMs = 0): RemoteSegment => ({
+const segment = (start: number, end: number, lastMs = 0): Segment => ({
   number: 1,
   start,
   end,

@@ -1,5 +1,6 @@
+import type { Segment } from '@batonmq/broker-store/internals';
 import type { Bucket } from '../bucket';
-import type { CatalogState, RemoteSegment } from '../catalog';
+import type { CatalogState } from '../catalog';
 import {
   parseSegmentName,
   parseSnapshotNames,
@@ -14,7 +15,7 @@ const DELETES_IN_FLIGHT = 8;
 /** A confirmed state of the catalog. */
 export interface CatalogView {
   readonly state: CatalogState;
-  readonly segments: readonly RemoteSegment[];
+  readonly segments: readonly Segment[];
 }
 
 /**

@@ -1,12 +1,17 @@
 import type { MetadataChange } from '@batonmq/broker';
 import type { BrokerCore } from '@batonmq/broker/internals';
+import {
+  type SegmentQueue,
+  type Segment,
+  chunkName,
+  extendTrail,
+  type EncodedChunk,
+  IndexBuilder,
+} from '@batonmq/broker-store/internals';
 import type { Bucket } from '../bucket';
-import type { Catalog, RemoteQueue, RemoteSegment } from '../catalog';
-import { chunkName, nonce, segmentFolder } from '../format/paths';
-import { extendTrail } from '../format/trail';
-import type { EncodedChunk } from '../jobs/chunk-builder';
+import type { Catalog } from '../catalog';
+import { nonce, segmentFolder } from '../format/paths';
 import { readChunk } from './chunk-reader';
-import { IndexBuilder } from './index-builder';
 import type { UploadSession } from './upload-session';
 
 const CHUNKS_IN_FLIGHT = 4;
@@ -50,7 +55,7 @@ export class SegmentUpload {
     const { object, header } = await session.run(index.encode(host.checksums, folder + name));
     await bucket.putVerified(folder + name, object);
     const number = (catalog.lastBelow(start)?.number ?? 0) + 1;
-    const segment: RemoteSegment = {
+    const segment: Segment = {
       number,
       start,
       end,
@@ -111,7 +116,7 @@ export class SegmentUpload {
 }
 
 /** The segment comes last: until then every replica keeps its file, and another upload can repeat the other changes. */
-function* changesOf(catalog: Catalog, index: IndexBuilder, segment: RemoteSegment): Generator<MetadataChange> {
+function* changesOf(catalog: Catalog, index: IndexBuilder, segment: Segment): Generator<MetadataChange> {
   for (const [topic, added] of index.queues()) {
     yield catalog.changeQueues(topic, (queues) => ({
       ...queues,
@@ -122,7 +127,7 @@ function* changesOf(catalog: Catalog, index: IndexBuilder, segment: RemoteSegmen
 }
 
 /** A queue after the upload of more of its messages. If they start at offset 0, it was deleted and created again. */
-function extended(current: RemoteQueue | undefined, added: RemoteQueue, { number }: RemoteSegment): RemoteQueue {
+function extended(current: SegmentQueue | undefined, added: SegmentQueue, { number }: Segment): SegmentQueue {
   if (current === undefined || added.minOffset <= current.minOffset) return added;
   return { ...current, endOffset: added.endOffset, lastRun: added.lastRun, trail: extendTrail(current.trail, number) };
 }

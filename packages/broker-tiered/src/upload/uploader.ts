@@ -1,11 +1,11 @@
-import type { BrokerCore } from '@batonmq/broker/internals';
+import type { BrokerCore, SegmentReader } from '@batonmq/broker/internals';
+import { reservedHoursOf } from '@batonmq/broker-store/internals';
 import type { Scope } from '@batonmq/host';
 import { Backoff } from '@batonmq/host/internals';
 import type { Bucket } from '../bucket';
 import type { Catalog } from '../catalog';
 import type { Health } from '../health';
 import type { TieredSettings } from '../keys';
-import type { SegmentReader } from '../read/segment-reader';
 import { SnapshotWriter } from '../snapshot/snapshot-writer';
 import { expiredSegments, planExpiry } from './expiry';
 import { collectGarbage } from './garbage';
@@ -17,7 +17,10 @@ const RETRY_MS = { min: 500, max: 10_000 };
 const HOUR_MS = 3_600_000;
 
 export interface UploaderDeps {
-  readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'offsets' | 'metadata' | 'metadataLog'>;
+  readonly core: Pick<
+    BrokerCore,
+    'host' | 'config' | 'store' | 'topics' | 'offsets' | 'queues' | 'metadata' | 'metadataLog' | 'deletedMessages'
+  >;
   readonly settings: TieredSettings;
   readonly bucket: Bucket;
   readonly catalog: Catalog;
@@ -139,7 +142,13 @@ export class Uploader {
     const localStart = core.store.log.minOffset();
     const expired = expiredSegments(catalog.segments, { storedBeforeMs, localStart, fileSize });
     if (expired.length > 0 && core.host.clock.monotonicMs() >= this.expiresFromMs) {
-      await this.session.commitInParts(await planExpiry({ catalog, reader, session: this.session }, expired));
+      const { changes, lostBelow } = await planExpiry({ catalog, reader, session: this.session }, expired);
+      // Unless a key ends them, owed messages expire here only because the disk has needed their space.
+      const isByKey =
+        core.config.fileReservedTime !== undefined || core.queues.bucketHours > reservedHoursOf(core.config);
+      const report = isByKey ? undefined : await core.deletedMessages.beforeArchiveLoss(lostBelow);
+      await this.session.commitInParts(changes);
+      report?.();
     }
     const view = { state: catalog.state, segments: catalog.segments };
     // The newest snapshot must not refer to deleted objects.

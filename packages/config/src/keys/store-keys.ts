@@ -225,6 +225,9 @@ const cleaningKeys = {
     live: true,
     doc: 'whether a filling disk deletes unexpired files; true deletes unread messages too, as RocketMQ does by default',
   }),
+  keepFilesInNewGroup: flag(true, {
+    doc: 'whether a new replica group saves needed messages beside its log; mqadmin keepFiles changes that later',
+  }),
   replicasPerDiskPartition: int(1, { ...unsupported, min: 1, unit: 'brokers', doc: 'brokers that share the disk' }),
   logicalDiskSpaceCleanForciblyThreshold: ratio(0.8, {
     ...notConfigurable,

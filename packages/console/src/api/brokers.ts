@@ -7,7 +7,7 @@ import { clusterEndpoint, text } from './endpoint';
 const input = v.strictObject({ address: text });
 
 /** The console connects only to nodes that the cluster names. */
-async function replicaAt({ topology }: Workspace, address: string) {
+export async function replicaAt({ topology }: Workspace, address: string) {
   for (const { replicas, ...group } of (await topology.get()).groups) {
     const replica = replicas.find((one) => one.address === address);
     if (replica !== undefined) return { group, replica };

@@ -10,6 +10,7 @@ import type { Endpoint } from './endpoint';
 import { groupActions, groupQueries } from './groups';
 import { liteTopicQueries } from './lite-topics';
 import { messageActions, messageQueries } from './messages';
+import { retentionActions, retentionQueries } from './retention';
 import { topicActions, topicQueries } from './topics';
 
 export type { Failure } from '../errors';
@@ -20,6 +21,7 @@ export const queries = {
   ...clusterQueries,
   ...brokerQueries,
   ...topicQueries,
+  ...retentionQueries,
   ...liteTopicQueries,
   ...groupQueries,
   ...messageQueries,
@@ -31,6 +33,7 @@ export const queries = {
 export const actions = {
   ...clusterActions,
   ...topicActions,
+  ...retentionActions,
   ...groupActions,
   ...messageActions,
   ...deadLetterActions,

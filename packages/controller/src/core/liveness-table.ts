@@ -21,6 +21,7 @@ export interface Heartbeat extends BrokerKey, FitnessReport {
   readonly hasLostTail?: boolean | undefined;
   readonly assignedEpoch?: number | undefined;
   readonly isDamaged?: boolean | undefined;
+  readonly hasKeptFiles?: boolean | undefined;
   /** Time until it expires. */
   readonly timeoutMs: number;
   readonly electionPriority: number;
@@ -31,6 +32,9 @@ export interface Heartbeat extends BrokerKey, FitnessReport {
   readonly truncatedBytes?: number | undefined;
   readonly truncatedConfirmedBytes?: number | undefined;
 }
+
+/** As a `logStart`: the least that is later than the 0 which a replica with all kept files reports. */
+export const LACKS_KEPT_FILES = 1;
 
 export const DEFAULT_HEARTBEAT_TIMEOUT_MS = 10_000;
 export const LOWEST_PRIORITY = 2_147_483_647;
@@ -169,13 +173,16 @@ export class LivenessTable {
   view(brokerName: string, nowMs: number): LiveView {
     const alive: LiveBroker[] = [];
     const lost: { clusterName: string; brokerId: number; silentMs: number }[] = [];
-    for (const entry of this.byName.get(brokerName) ?? []) {
+    const entries = this.byName.get(brokerName) ?? [];
+    const hasKeptFiles = entries.some((entry) => entry.heartbeat.hasKeptFiles === true && isAlive(entry, nowMs));
+    for (const entry of entries) {
       const { clusterName, brokerId, epoch, maxOffset, electionPriority } = entry.heartbeat;
       const { assignedEpoch, isDamaged, hasLostTail, sinceRestartMs } = entry.heartbeat;
       const isStopping = entry.heartbeat.leaving !== undefined || undefined;
       const extensions = { assignedEpoch, isStopping, isDamaged, hasLostTail, sinceRestartMs };
       if (isAlive(entry, nowMs)) {
-        alive.push({ clusterName, brokerId, epoch, maxOffset, electionPriority, ...extensions, ...fitnessOf(entry) });
+        const fitness = fitnessOf(entry, hasKeptFiles);
+        alive.push({ clusterName, brokerId, epoch, maxOffset, electionPriority, ...extensions, ...fitness });
       } else {
         lost.push({ clusterName, brokerId, silentMs: Math.round(nowMs - entry.lastMs) });
       }
@@ -241,8 +248,10 @@ function isAlive({ heartbeat, lastMs, lostMs }: Entry, nowMs: number): boolean {
   return lostMs === undefined && lastMs + heartbeat.timeoutMs >= nowMs;
 }
 
-function fitnessOf({ heartbeat }: Entry): FitnessReport {
-  const { unfit, wasUnreachable, isLowOnSpace, logStart, unexpiredStart } = heartbeat;
+/** A RocketMQ broker reports nothing, and lacks whatever its group has in kept files. */
+function fitnessOf({ heartbeat }: Entry, groupHasKeptFiles: boolean): FitnessReport {
+  const { unfit, wasUnreachable, isLowOnSpace, unexpiredStart, assignedEpoch } = heartbeat;
+  const logStart = groupHasKeptFiles && assignedEpoch === undefined ? LACKS_KEPT_FILES : heartbeat.logStart;
   return { unfit: unfit?.slice(0, MAX_REASON_LENGTH), wasUnreachable, isLowOnSpace, logStart, unexpiredStart };
 }
 

@@ -2,6 +2,7 @@ import { textOf } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, decodeReply, type RemotingClient } from '@batonmq/remoting';
 import { liveBroker, type LiveView } from '../core/live-view';
+import { LACKS_KEPT_FILES } from '../core/liveness-table';
 import { masterAddressOf, type ReplicaGroupState } from '../core/replica-group-state';
 
 /** Together with the transfer, this stays below the 3 s for which tools wait. */
@@ -25,7 +26,8 @@ export async function objectionToMissingFiles(
   const logStart = liveBroker(live, group, successorId)?.logStart ?? 0;
   if (address === undefined || logStart <= masterStart) return undefined;
 
-  const found = `broker ${successorId} lacks the commit log below offset ${logStart}`;
+  const lacked = logStart === LACKS_KEPT_FILES ? 'the kept files' : `the commit log below offset ${logStart}`;
+  const found = `broker ${successorId} lacks ${lacked}`;
   try {
     const request = Requests.GetMissingFiles.request({ logStart, withUnread: true });
     const response = await client.invoke(address, request, TIMEOUT_MS);

@@ -33,7 +33,7 @@ it.each([
   expect(notes.join()).toMatch(expectedNotes);
 });
 
-const READERS = /^(get|list|export|query|preview)|(Status|List|Progress|History|RT)$|^doctor$/;
+const READERS = /^(get|list|export|query|preview)|(Status|List|Progress|History|RT)$|^(doctor|retention)$/;
 /** Their `-c` only says where one replica group is. */
 const FOR_ONE_GROUP = ['electMaster', 'cleanBrokerMetadata'];
 

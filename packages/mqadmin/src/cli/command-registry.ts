@@ -47,6 +47,9 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
       updateOrderConf: 'get, set or delete the order configuration of a topic',
       allocateMQ: 'preview the allocation of queues to consumers',
     }),
+    ...from(() => require('../retention/retention'), {
+      retention: 'show the retention and the oldest message of topics, and what fills the disks',
+    }),
     ...from(() => require('../topics/static'), {
       updateStaticTopic: 'create a static topic or add queues to it',
       remappingStaticTopic: 'move the queues of a static topic to other brokers',
@@ -136,6 +139,9 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
     }),
     ...from(() => require('../brokers/give-up'), {
       giveUpMessages: "let a replica group's disk delete messages that it owes to one reader",
+    }),
+    ...from(() => require('../retention/keep-files'), {
+      keepFiles: 'let replica groups save needed messages beside the log, which a retention per topic requires',
     }),
     ...from(() => require('../brokers/cleanup'), {
       cleanExpiredCQ: 'delete consume queues whose messages have expired',

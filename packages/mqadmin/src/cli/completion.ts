@@ -48,9 +48,9 @@ export function complete(words: readonly string[], { out }: Streams): number {
   } else if (entry === undefined) {
     offers = [];
   } else {
-    const { flags, destructive } = entry.load();
+    const { flags, destructive, mayBeDestructive } = entry.load();
     const own = Object.values(flags).flatMap(({ definition }) => /--[\w-]+/.exec(definition)?.[0] ?? []);
-    offers = [...own, ...COMMON, ...(destructive === true ? ['--dry-run', '--yes'] : [])].filter(
+    offers = [...own, ...COMMON, ...((destructive ?? mayBeDestructive) === true ? ['--dry-run', '--yes'] : [])].filter(
       (flag) => !rest.slice(0, -1).includes(flag),
     );
   }

@@ -7,7 +7,7 @@ exportDeadLetters queryMsgById queryMsgByUniqueKey queryMsgByKey queryMsgByOffse
 printMsgByQueue consumeMessage queryCq clusterList statsAll brokerStatus getBrokerConfig listDamage
 getColdDataFlowCtrInfo haStatus getBrokerEpoch getSyncStateSet electionHistory previewElection saveControllerState
 getControllerMetaData getControllerConfig getNamesrvConfig getUser listUser getAcl listAcl exportUsers listQuota
-exportMetadata exportConfigs exportMetrics exportMessages exportTruncatedMessages`.split(/\s/),
+exportMetadata exportConfigs exportMetrics exportMessages exportTruncatedMessages retention`.split(/\s/),
 );
 
 /** They send messages, but only to measure, which is what their repetition is for. */

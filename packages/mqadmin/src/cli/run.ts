@@ -181,7 +181,7 @@ function parserOf(name: string, description: string, command: Subcommand, stream
       "use TLS as configured in /etc/rocketmq/tls.properties; without that file, verify with the system's authorities",
     )
     .option('--tlsConfig <file>', 'use TLS with the tls.client.* keys of this file (default: MQADMIN_TLS_CONFIG)');
-  if (command.destructive === true) {
+  if (command.destructive === true || command.mayBeDestructive === true) {
     program.option('--dry-run', 'only print what would be done').option('-y, --yes', 'skip the confirmation');
   }
   const lists = Object.values(command.flags).flatMap(({ isList, definition }) => (isList ? definition : []));

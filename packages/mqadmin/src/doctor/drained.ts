@@ -2,6 +2,7 @@ import { ClientError } from '@batonmq/admin';
 import {
   DLQ_PREFIX,
   LMQ_PREFIX,
+  RESERVE_TIME,
   TRANS_CHECK_MAX_TIME_TOPIC,
   isUnsupported,
   suggestedCommand,
@@ -78,6 +79,11 @@ function lossesOf(owed: Owed, address: string, nameServers: readonly string[]): 
     ...owed.topicsWithoutReaders.map((topic) =>
       lost(`the messages of ${topic}, which no consumer group has read; if it has consumers, start them`, topic),
     ),
+    // Without the attribute, a topic has the broker's retention, for which no drain waits.
+    ...owed.retainedTopics.map((topic) => {
+      const shorten = command('updateTopic', '-b', address, '-t', topic, '-a', `-${RESERVE_TIME}`);
+      return `will be lost: the messages that the ${RESERVE_TIME} of ${topic} still keeps; copy them with ${command('exportMessages', '-t', topic)}; then, or to give them up, shorten that time: ${shorten}`;
+    }),
   ];
 }
 

@@ -15,16 +15,21 @@ export const allowUnread = flag('--allow-unread', 'remove read queues at once, a
  * Checks the queue counts for all masters before any of them is changed. A master whose settings could not be read is
  * left out; it fails by itself when the change awaits its plan.
  * @param plans the changes at each master
+ * @param confirm awaited if they are in order, before anything is changed
  * @throws BatonError HIDES_MESSAGES
  */
 export async function checkQueueCounts(
   { admin, printNote }: Context,
   plans: readonly Promise<QueueChange | readonly QueueChange[]>[],
   allowsUnread: boolean,
+  confirm: () => Promise<void>,
 ): Promise<void> {
   const resize = admin.queueResize({ allowsUnread, howToAllow: 'pass --allow-unread' });
   const settled = await Promise.allSettled(plans);
-  await resize.prepare(settled.flatMap((plan) => (plan.status === 'fulfilled' ? plan.value : [])));
+  await resize.prepare(
+    settled.flatMap((plan) => (plan.status === 'fulfilled' ? plan.value : [])),
+    confirm,
+  );
   for (const warning of resize.warnings) printNote(`warning: ${warning}`);
 }
 

@@ -3,6 +3,7 @@ import {
   mayHave,
   TOPIC_KEYS,
   allocateAveragely,
+  attributeChangesOf,
   changeEach,
   mapLimited,
   queueCountsOf,
@@ -24,6 +25,7 @@ import { subcommand } from '../cli/subcommand';
 import { counted } from '../output/counted';
 import { done } from '../output/view';
 import { topicLine } from '../output/settings-lines';
+import { confirmRetention } from '../retention/confirm-expiry';
 import { addToOrderList, allowUnread, checkQueueCounts, printDraining, printRemainingSteps } from './queue-changes';
 
 const UNIT = 1;
@@ -33,6 +35,7 @@ const USUAL_QUEUES = 8;
 const USUAL_LISTED_QUEUES = 16;
 
 export const updateTopic = clusterChange({
+  mayBeDestructive: true,
   flags: {
     topic: requiredText('-t, --topic <name>', 'topic'),
     ...brokerOrCluster,
@@ -42,7 +45,7 @@ export const updateTopic = clusterChange({
     order: trueOrFalse('-o, --order <true|false>', 'whether its queues stay in the route when a broker is down'),
     unit: trueOrFalse('-u, --unit <true|false>', 'whether it is a unit topic'),
     unitSub: trueOrFalse('-s, --hasUnitSub <true|false>', 'whether units subscribe to it'),
-    attributes: text('-a, --attributes <list>', '+a=b,+c=d,-e: sets and removes'),
+    attributes: text('-a, --attributes <list>', '+a=b,+c=d,-e: sets and removes; +reserve.time=HOURS is the retention'),
     allowUnread,
   },
   async run(context, options, missed) {
@@ -62,7 +65,9 @@ export const updateTopic = clusterChange({
     }));
     const plans = steps.map(({ plan }) => plan);
     const allowsUnread = options.allowUnread;
-    await checkQueueCounts(context, plans, allowsUnread);
+    await checkQueueCounts(context, plans, allowsUnread, () =>
+      confirmRetention(context, `create or update the topic ${topic}`, plans, () => attributeChangesOf(attributes)),
+    );
 
     // The order list follows the masters that have changed, even if others fail.
     const saved = await changeEach(steps, async ({ address, brokerName, plan }) => {
@@ -128,6 +133,7 @@ async function planList(
 }
 
 export const updateTopicList = clusterChange({
+  mayBeDestructive: true,
   flags: {
     file: requiredText(
       '-f, --filename <file>',
@@ -145,7 +151,10 @@ export const updateTopicList = clusterChange({
     const steps = masters.map((master) => ({ ...master, plan: planList(admin, master, topics) }));
     const plans = steps.map(({ plan }) => plan);
     const allowsUnread = where.allowUnread;
-    await checkQueueCounts(context, plans, allowsUnread);
+    const what = `create or update ${counted(topics.length, 'topic')}`;
+    await checkQueueCounts(context, plans, allowsUnread, () =>
+      confirmRetention(context, what, plans, ({ after }) => after.attributes),
+    );
 
     await changeEach(steps, async ({ plan, ...master }) => {
       const wanted = (await plan).map(({ after }) => after);

@@ -250,6 +250,8 @@ export const owedMessages = object({
   unsubscribedBacklogs: list(backlog),
   /** The compacted topics that have messages. */
   compactedTopics: list(string),
+  /** The topics with messages that their `reserve.time` still keeps, because it is longer than the broker's. */
+  retainedTopics: list(string),
   /** The other topics and LMQs with messages that wait for their first group. */
   topicsWithoutReaders: list(string),
   /** Unread messages that are not owed, such as those of absent broadcasting members. */

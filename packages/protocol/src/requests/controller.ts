@@ -65,6 +65,8 @@ export const BrokerHeartbeat = defineRequest({
     /** BatonMQ extension: the offsets at which the broker's log, and its first unexpired file, begin. */
     logStart: optional(int64()),
     unexpiredStart: optional(int64()),
+    /** BatonMQ extension: it has messages in kept files, which a RocketMQ broker cannot have. */
+    hasKeptFiles: optional(flag(false)),
   },
   servedBy: 'controller',
   retry: 'idempotent',

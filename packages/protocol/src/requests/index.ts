@@ -10,6 +10,7 @@ export * from './stats';
 export * from './broker-admin';
 export * from './container';
 export * from './replication';
+export * from './retention';
 export * from './auth';
 export * from './quotas';
 export * from './registration';

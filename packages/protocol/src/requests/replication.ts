@@ -129,6 +129,8 @@ export const ReleaseLog = defineRequest({
     wantedOffset: int64(),
     /** The slave keeps needed messages from here on, even expired ones. Absent: it keeps no expired message. */
     keptFrom: optional(int64()),
+    /** Where the slave's log begins. What the master has moved to kept files holds it too. */
+    logStart: optional(int64()),
   },
   response: { body: jsonBody(releasedLog) },
   servedBy: 'broker',

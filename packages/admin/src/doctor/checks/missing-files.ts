@@ -1,8 +1,15 @@
 import type { BrokerAdmin } from '../../brokers';
 import { mapLimited } from '../../concurrency';
-import { logStartIn } from '../../missing-files';
+import { logStartIn, mayLackFiles } from '../../missing-files';
+import { keptStateIn } from '../../retention/kept-state';
 import { finding, type Check } from '../finding';
 import type { BrokerSnapshot, IncompleteReplica, Snapshot } from '../snapshot';
+
+/** How a broker names them among the messages that another replica lacks. */
+const KEPT_MESSAGES = 'messages in kept files';
+
+/** A replica with all kept files has every needed message, wherever its log begins. */
+const startOf = ({ status }: BrokerSnapshot): number => (keptStateIn(status) === 'complete' ? -1 : logStartIn(status));
 
 /** Asks the replica with the oldest files of each group what the others lack. Equal logs need no request. */
 export async function findIncompleteReplicas(
@@ -15,18 +22,26 @@ export async function findIncompleteReplicas(
     groups?.get(brokerName)?.inSync.some(({ brokerAddress }) => brokerAddress === address) === true;
   const replicas = brokers
     .filter((broker) => isMember(broker) && logStartIn(broker.status) >= 0)
-    .sort((a, b) => logStartIn(a.status) - logStartIn(b.status) || a.brokerId - b.brokerId);
+    .sort((a, b) => startOf(a) - startOf(b) || a.brokerId - b.brokerId);
 
   const found = await mapLimited(replicas, async ({ address, brokerName, status }) => {
     const source = replicas.find((other) => other.brokerName === brokerName) as BrokerSnapshot;
-    if (logStartIn(source.status) === logStartIn(status)) return [];
-    const { neededFiles } = await admin.missingFiles(source.address, logStartIn(status), false);
-    return neededFiles <= 0 ? [] : [{ address, brokerName, source: source.address, neededFiles }];
+    if (source.address === address || !mayLackFiles(status, source.status, logStartIn(source.status))) return [];
+    const { neededFiles, messages } = await admin.missingFiles(source.address, logStartIn(status), false);
+    const lacksKeptFiles = messages.includes(KEPT_MESSAGES);
+    // `incompleteKeptFiles` reports a replica that knows what it lacks.
+    if (neededFiles <= 0 || (lacksKeptFiles && keptStateIn(status) === 'incomplete')) return [];
+    return [{ address, brokerName, source: source.address, neededFiles, lacksKeptFiles }];
   });
   return found.flat();
 }
 
 export const missingFiles: Check = ({ incompleteReplicas = [] }) =>
-  incompleteReplicas.map(({ address, brokerName: name, source, neededFiles: count }) =>
-    finding('missing-files', `files of ${address}`, { address, name, source, count }),
+  incompleteReplicas.map(({ address, brokerName: name, source, neededFiles: count, lacksKeptFiles }) =>
+    finding(lacksKeptFiles ? 'missing-kept-files' : 'missing-files', `files of ${address}`, {
+      address,
+      name,
+      source,
+      count,
+    }),
   );

@@ -1,5 +1,5 @@
 import type { MessageInput, MessageStore } from '@batonmq/broker-store';
-import { NotCached, CLOCK_AT_PUT, putTime } from '@batonmq/broker-store/internals';
+import { NotLoaded, CLOCK_AT_PUT, putTime } from '@batonmq/broker-store/internals';
 import type { Logger } from '@batonmq/host';
 import {
   numberOf,
@@ -16,8 +16,8 @@ import {
   withoutDeletedLmqs,
   type TopicDeletions,
 } from '../../core/records/destination';
+import type { Queues } from '../../core/read/queues';
 import { Countdown } from '../../state/countdown';
-import { readQueue } from '../../state/log-reader';
 import type { Leader, LeaderLog, Now } from '../../state/state-machine';
 import { originMarkOf } from '../../core/records/record-marks';
 
@@ -42,6 +42,7 @@ interface Level {
 export interface DelayLeaderDeps {
   readonly host: { readonly log: Logger };
   readonly store: MessageStore;
+  readonly queues: Pick<Queues, 'readRecords'>;
   readonly topics: TopicDeletions;
 }
 
@@ -78,11 +79,13 @@ export class DelayLeader implements Leader<DelayOffsets> {
         const waitMs = this.deps.store.reads.attempt(() => this.deliverDue(level, now));
         level.pollAtMs = now.monotonicMs + Math.min(waitMs, POLL_MS);
       } catch (error) {
-        if (!(error instanceof NotCached)) throw error;
-        void error.loaded.then(() => {
+        if (!(error instanceof NotLoaded)) throw error;
+        const resume = (): void => {
           level.pollAtMs = Math.min(level.pollAtMs, now.monotonicMs);
           this.wake();
-        });
+        };
+        // A damaged kept file reports itself, and the next poll tries again.
+        error.loaded.then(resume, () => {});
       }
       if (level.offset !== (this.progress?.[level.queueId + 1] ?? 0)) {
         this.progress = { ...this.progress, [level.queueId + 1]: level.offset };
@@ -94,9 +97,9 @@ export class DelayLeader implements Leader<DelayOffsets> {
 
   /** @returns milliseconds until the next message of the level may be due */
   private deliverDue(level: Level, now: Now): number {
-    const { store } = this.deps;
+    const { store, queues } = this.deps;
     if (level.offset >= store.maxOffsetInQueue(SCHEDULE_TOPIC, level.queueId)) return POLL_MS;
-    const { records, next } = readQueue(store, SCHEDULE_TOPIC, level.queueId, level.offset, READ_MESSAGES);
+    const { records, next } = queues.readRecords(SCHEDULE_TOPIC, level.queueId, level.offset, READ_MESSAGES);
     if (next <= level.offset) return POLL_MS;
     for (const message of records) {
       const putMs = putTime(message.storeTimestamp, renamedPropertyOf(message.properties, CLOCK_AT_PUT));

@@ -6,10 +6,13 @@ import { SCHEDULE_TOPIC } from '@batonmq/message';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import type { StateHandle } from '../../state/derived-state';
+import { holdNameOf } from '../../state/state-runtime';
 import { delayHook } from './delay-hook';
 import { DelayJava } from './delay-java';
 import { DelayLeader, type DelayOffsets } from './delay-leader';
 import { DelayedCounts } from './delayed-counts';
+
+const STATE = 'delayed-messages';
 
 const declaration = {
   keys: part(brokerConfig, 'delay levels', ['messageDelayLevel']),
@@ -18,12 +21,22 @@ const declaration = {
 
 type Core = Pick<
   BrokerCore,
-  'host' | 'store' | 'topics' | 'requests' | 'putHooks' | 'state' | 'runtimeInfo' | 'symptoms' | 'importedFile'
+  | 'host'
+  | 'store'
+  | 'queues'
+  | 'kept'
+  | 'topics'
+  | 'requests'
+  | 'putHooks'
+  | 'state'
+  | 'runtimeInfo'
+  | 'symptoms'
+  | 'importedFile'
 >;
 
 /** Adds delay levels (`messageDelayLevel`), which also provide the backoff for consumer retries (broker.md 12.2). */
 export const delayLevels = standardCapability(declaration, (core: Core, settings) => {
-  const { store } = core;
+  const { store, queues, kept } = core;
   const configured = parseDelayLevels(settings.messageDelayLevel);
   // The messages of a level that was removed, or that only another replica has, wait as long as the highest one.
   const levels = (): number[] => {
@@ -33,14 +46,25 @@ export const delayLevels = standardCapability(declaration, (core: Core, settings
   };
   const java = new DelayJava(core.host.clock, store, core.importedFile('delayOffset.json'));
   const state: StateHandle<DelayOffsets, unknown> = core.state.add<DelayOffsets>({
-    name: 'delayed-messages',
+    name: STATE,
     neededFrom: (offsets) =>
-      Math.min(
-        ...levels().map((_, queueId) => store.logOffsetOf(SCHEDULE_TOPIC, queueId, offsets?.[queueId + 1] ?? 0)),
+      Math.max(
+        kept.savedBelow,
+        Math.min(
+          ...levels().map((_, queueId) => store.logOffsetOf(SCHEDULE_TOPIC, queueId, offsets?.[queueId + 1] ?? 0)),
+        ),
       ),
     lead: (log, offsets) => new DelayLeader(core, levels(), log, offsets, () => state.wake()),
     java,
   });
+
+  const nextOf = (queueId: number): number =>
+    Math.max(state.progress?.[queueId + 1] ?? 0, queues.firstLocal(SCHEDULE_TOPIC, queueId));
+  kept.pendingWork.set(holdNameOf(STATE), () =>
+    levels()
+      .map((_, queueId) => ({ topic: SCHEDULE_TOPIC, queueId, offset: nextOf(queueId) }))
+      .filter(({ queueId, offset }) => offset < store.maxOffsetInQueue(SCHEDULE_TOPIC, queueId)),
+  );
 
   core.topics.reserve({ topicName: SCHEDULE_TOPIC, queues: configured.length, closed: true });
   core.putHooks.add(delayHook(configured.length));
@@ -57,9 +81,9 @@ export const delayLevels = standardCapability(declaration, (core: Core, settings
   });
 
   const overdueMs = ([queueId, delayMs]: [number, number]): number => {
-    const next = Math.max(state.progress?.[queueId + 1] ?? 0, store.minOffsetInQueue(SCHEDULE_TOPIC, queueId));
+    const next = nextOf(queueId);
     const isPending = next < store.maxOffsetInQueue(SCHEDULE_TOPIC, queueId);
-    const storedMs = isPending ? store.timeAt(SCHEDULE_TOPIC, queueId, next) : 0;
+    const storedMs = isPending ? queues.latestTimeAt(SCHEDULE_TOPIC, queueId, next) : 0;
     return storedMs > 0 ? core.host.clock.wallMs() - storedMs - delayMs : 0;
   };
   core.symptoms.addMasterWait('delay', () => Math.max(0, ...store.reads.map([...levels().entries()], overdueMs)));

@@ -23,13 +23,13 @@ export class DelayedCounts {
 
   /** @param deliveredBelow the offset of the first waiting message in a queue of the schedule topic */
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'queues'>,
     private readonly queueIds: () => readonly number[],
     private readonly deliveredBelow: (queueId: number) => number,
   ) {}
 
   async count(topic: string): Promise<{ count: number; isComplete: boolean }> {
-    const { host, store, topics } = this.core;
+    const { host, store, topics, queues } = this.core;
     const levels = this.queueIds().map((queueId) => ({
       queueId,
       end: store.maxOffsetInQueue(SCHEDULE_TOPIC, queueId),
@@ -46,7 +46,9 @@ export class DelayedCounts {
       );
       const known = this.waitingIn(queueId);
       count += known.topics.filter((name, at) => name === topic && known.from + at >= first).length;
-      isComplete &&= known.from + known.topics.length >= end;
+      // Those in kept files are not counted.
+      const isInLog = Math.max(this.deliveredBelow(queueId), queues.firstLocal(SCHEDULE_TOPIC, queueId)) >= known.from;
+      isComplete &&= isInLog && known.from + known.topics.length >= end;
     }
     return { count, isComplete };
   }

@@ -58,7 +58,7 @@ export class LagMeter {
   private readonly latest = new Map<string, { lag: GroupLag; dueMs: number }>();
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'store'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'queues'>,
     private readonly settings: LiteSettings,
     private readonly state: MasterState,
   ) {
@@ -148,7 +148,7 @@ export class LagMeter {
     const liteTopic = queue.slice(liteQueueName(group.parent, '').length);
     const { count = 0, from = 0 } = lagOf(this.state, group, liteTopic) ?? {};
     if (count <= 0) return undefined;
-    return { liteTopic, lagCount: count, earliestUnconsumedTimestamp: this.core.store.timeAt(queue, 0, from) };
+    return { liteTopic, lagCount: count, earliestUnconsumedTimestamp: this.core.queues.latestTimeAt(queue, 0, from) };
   }
 
   private *measure(group: BoundGroup, isInBackground: boolean): WaitingSteps<GroupLag> {

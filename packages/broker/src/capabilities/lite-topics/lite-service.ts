@@ -1,6 +1,6 @@
 import { errorFields, type Scope } from '@batonmq/host';
 import { TaskScheduler } from '@batonmq/host/internals';
-import { LITE_PREFIX } from '@batonmq/message';
+import { LITE_PREFIX, parseLiteQueueName } from '@batonmq/message';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { LifecycleHooks } from '../../capability';
 import type { BrokerCore } from '../../core/core';
@@ -40,6 +40,7 @@ export type Core = Pick<
   | 'requests'
   | 'putHooks'
   | 'queues'
+  | 'kept'
   | 'loadWaits'
   | 'limits'
   | 'state'
@@ -73,6 +74,7 @@ export class LiteService implements LifecycleHooks {
       sends.arrived(topic);
       this.leadership?.state.arrived(topic);
     });
+    core.kept.beforeDeletion.push((names, logOffset) => this.moveCursors(names, logOffset));
     topics.onDeleted((topic) => {
       this.leadership?.state.closeSessions(({ group }) => group.parent === topic);
       this.expiry.expired.delete(topic);
@@ -135,7 +137,19 @@ export class LiteService implements LifecycleHooks {
     }
   }
 
+  /** See `Cursors.moveBeyond`. @throws RequestRejected SYSTEM_BUSY; HostError */
+  private moveCursors(names: Iterable<string>, logOffset: number): Promise<void> {
+    const groups = Map.groupBy(this.catalog.groups(), ({ parent }) => parent);
+    return this.core.store.reads.forEach(names, (name) => {
+      const { parent = '', liteTopic = '' } = parseLiteQueueName(name) ?? {};
+      for (const group of groups.get(parent) ?? []) {
+        this.requireMaster().state.cursors.moveBeyond(group, liteTopic, logOffset);
+      }
+    });
+  }
+
   private deleted(queues: readonly string[]): void {
+    this.core.kept.files.forget(queues);
     for (const queue of queues) {
       // Offsets that a Java broker left behind.
       this.core.offsets.removeTopic(queue);

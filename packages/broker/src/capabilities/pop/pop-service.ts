@@ -43,7 +43,7 @@ export interface PopDeps
   readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'log' | 'checksums' | 'limits'>;
   readonly store: MessageStore;
   /** The consumer read path. */
-  readonly queues: QueuePopperDeps['store'] & Pick<QueuePopperDeps, 'isCold'>;
+  readonly queues: QueuePopperDeps['store'] & Pick<QueuePopperDeps, 'isCold'> & Pick<MessageStore, 'queueOffsetAt'>;
   readonly role: RequestValidatorDeps['role'];
   readonly popSubscriptions: RequestValidatorDeps['popSubscriptions'];
   readonly topics: RequestValidatorDeps['topics'] & RetryTopicDeps['topics'];
@@ -144,7 +144,7 @@ export class PopService {
 
     this.orderInfo = new OrderInfo(deps, () => this.ordered.restore());
     this.ordered = new OrderedQueues(host.clock, offsets, this.orderInfo);
-    this.retryTopics = new RetryTopics(deps, settings);
+    this.retryTopics = new RetryTopics({ ...deps, store: deps.queues }, settings);
     this.recent = new RecentCheckpoints(store, this.reviveTopic, deps);
     this.out = new InheritedInFlight(offsets);
     this.suspended = new SuspendedPops(host, settings);

@@ -31,6 +31,7 @@ import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
+import { holdNameOf } from '../../state/state-runtime';
 import { ensureTopic } from '../../core/topics/create-topic';
 import { CheckpointSearch } from './lookup/checkpoint-search';
 import { AssignedRoutes } from './modes/assigned-routes';
@@ -39,7 +40,7 @@ import { popMetrics } from './pop-metrics';
 import { PopService, type PopDeps } from './pop-service';
 import { ModeRequests } from './requests/mode-requests';
 import { popRedrive } from './requests/redrive';
-import { PoppedRetention } from './retention/popped-retention';
+import { POPPED_STATE, PoppedRetention } from './retention/popped-retention';
 
 const keys = part(brokerConfig, 'pop', [
   'brokerName',
@@ -97,6 +98,7 @@ type Core = Pick<
   | 'host'
   | 'config'
   | 'store'
+  | 'kept'
   | 'role'
   | 'metadata'
   | 'metadataLog'
@@ -191,7 +193,10 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
     nextOffset: ({ topic, group, queueId }) => service.inFlightBatches.next(topic, group, queueId),
     unackedBelow: (queue, end) => service.unacked.below(queue, end),
     heldCount: (queue) => service.unacked.heldCount(queue),
+    isComplete: () => service.unacked.isComplete,
   };
+  // The needs of their groups include the other popped messages.
+  core.kept.pendingWork.set(holdNameOf(POPPED_STATE), () => service.orderInfo.unacked());
 
   core.topics.reserve({ topicName: reviveTopic, queues: settings.reviveQueueNum, closed: true });
   core.metadataSync.onOffsetsCopied(() => service.recent.copied());

@@ -1,6 +1,7 @@
 import { brokerConfig, part } from '@batonmq/config';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
+import { peersWith } from '../../core/role/peers-with';
 import { MissingFiles } from './missing-files';
 import { ReplicaRepair } from './replica-repair';
 
@@ -10,16 +11,13 @@ type Core = Pick<BrokerCore, 'host' | 'config' | 'store' | 'role' | 'remoting' |
 
 /** Repairs corrupt commit log ranges from other replicas. Without a controller, only a slave can, from its master. */
 export const repair = standardCapability(keys, (core: Core) => {
-  const { host, remoting, store, replication, role } = core;
+  const { host, remoting, store } = core;
   const missing = new MissingFiles(core);
-  const peers = (end: number): Promise<string[]> =>
-    replication?.replicasWith(end) ??
-    Promise.resolve(role.isMaster || role.masterAddress === '' ? [] : [role.masterAddress]);
   const service = new ReplicaRepair({
     host,
     client: remoting,
     damage: store.damage,
-    peers,
+    peers: (end) => peersWith(core, end),
     expireMissing: () => missing.expire(),
   });
   return { start: () => service.start(), stop: () => service.stop() };

@@ -23,7 +23,7 @@ export async function awaitEarlyRoll(
   const mayComplete = (): boolean => roll !== undefined && roll.state !== 'failed' && state.leader === leader;
   while (mayComplete() && clock.monotonicMs() < deadlineMs) {
     await sleep(timers, POLL_MS);
-    if ((wheel.oldest?.firstPhy ?? Infinity) >= limits.logOffset) return true;
+    if ((wheel.oldest?.firstPhy ?? Infinity) >= (roll?.below ?? Infinity)) return true;
   }
   return false;
 }

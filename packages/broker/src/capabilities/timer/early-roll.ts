@@ -10,8 +10,18 @@ import { ALL_SLOTS, doneBelow, withRange, type TimerProgress } from './timer-pro
 
 const NODES_PER_STEP = 2000;
 const MESSAGES_PER_STEP = 64;
-/** They are listed in memory. More are not worth moving. */
+/** They are listed in memory, so a roll covers only so many of the oldest. */
 const MAX_MESSAGES = 100_000;
+/** For `maxTotalBytes`. Rolling all messages once then frees at least as much as it writes. */
+export const MOVABLE_SHARE_OF_LOG = 0.5;
+
+/** A roll is worth its writes if either limit holds. */
+interface RollLimits {
+  /** For the messages that it rolls. */
+  readonly maxBytes: number;
+  /** For all pending messages. Earlier rolls gather them, so that a file may have little else. */
+  readonly maxTotalBytes: number;
+}
 
 interface PendingNode {
   readonly phy: number;
@@ -34,16 +44,19 @@ export class EarlyRoll {
   private reader: SlotReader | undefined;
   /** Newest first, once they are listed. */
   private readonly nodes: PendingNode[] = [];
-  private bytes = 0;
+  private readonly totalCount: number;
+  private readonly listed = { count: 0, bytes: 0 };
 
   /** The wheel must have all records below `below`, and must not need trimming. */
   constructor(
     private readonly timers: TimerStore,
     private readonly output: TimerOutput,
     private readonly readers: readonly EarlyReader[],
-    private readonly below: number,
-    private readonly maxBytes: number,
+    /** It is lowered if there are too many messages for one roll. */
+    public below: number,
+    private readonly limits: RollLimits,
   ) {
+    this.totalCount = timers.wheel.slots.reduce((sum, { count }) => sum + Math.max(0, count), 0);
     this.slots = timers.wheel.slots.filter(({ firstPhy }) => firstPhy < below);
   }
 
@@ -71,19 +84,29 @@ export class EarlyRoll {
           const node = { phy: view.phy, size: view.size, slotMs: view.slotMs, isMarker: isMarker(view) };
           if (node.phy >= below || this.output.isDeleted(node.phy) || !isPending(progress, node)) return;
           nodes.push(node);
-          this.bytes += node.size;
+          this.listed.count++;
+          this.listed.bytes += node.size;
         }, budget);
       if (!isListed) break;
       slots.pop();
       this.reader = undefined;
     }
 
-    if (this.bytes > this.maxBytes || nodes.length > MAX_MESSAGES) {
-      this.state = 'failed';
-    } else if (slots.length === 0) {
-      nodes.sort((a, b) => b.phy - a.phy);
-      this.state = 'rolling';
-    }
+    if (slots.length === 0 || nodes.length >= 2 * MAX_MESSAGES) this.keepOldest();
+    if (slots.length === 0) this.state = this.isWorth ? 'rolling' : 'failed';
+  }
+
+  private keepOldest(): void {
+    const { nodes } = this;
+    nodes.sort((a, b) => b.phy - a.phy);
+    this.below = nodes.at(-MAX_MESSAGES - 1)?.phy ?? this.below;
+    nodes.splice(0, nodes.findLastIndex(({ phy }) => phy >= this.below) + 1);
+  }
+
+  private get isWorth(): boolean {
+    const { listed, limits } = this;
+    const totalBytes = (this.totalCount * listed.bytes) / Math.max(1, listed.count);
+    return listed.bytes <= limits.maxBytes || totalBytes <= limits.maxTotalBytes;
   }
 
   private rollSome(leader: { progress: TimerProgress | undefined }, now: Now): void {

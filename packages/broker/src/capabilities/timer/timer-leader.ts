@@ -6,7 +6,7 @@ import { MAX_CLOCK_SKEW_MS } from '../../state/countdown';
 import type { Leader, LeaderLog, Now } from '../../state/state-machine';
 import { isAnyDelivered, targetsOf } from './delivered-copies';
 import { DistantSlots } from './distant-slots';
-import { EarlyRoll } from './early-roll';
+import { EarlyRoll, MOVABLE_SHARE_OF_LOG } from './early-roll';
 import type { TimedRecord } from './files/timer-store';
 import type { Slot } from './files/timer-wheel';
 import { FutureTimers } from './future-timers';
@@ -116,12 +116,13 @@ export class TimerLeader implements Leader<TimerProgress> {
    * @returns the roll in progress, which may be an earlier one; undefined if none can begin now
    */
   beginEarlyRoll(below: number, maxBytes: number): EarlyRoll | undefined {
-    const { timers } = this.deps;
+    const { timers, store } = this.deps;
     if (this.earlyRoll?.isOver === false) return this.earlyRoll;
     const isSwitchedOff = this.switches.timerStopEnqueue || this.switches.timerStopDequeue;
     const isSettled = doneBelow(this.progress, ALL_SLOTS - 1) <= (timers.wheel.oldest?.firstPhy ?? Infinity);
     if (isSwitchedOff || !isSettled || this.log.appliedOffset < below) return undefined;
-    this.earlyRoll = new EarlyRoll(timers, this.output, this.readers, below, maxBytes);
+    const maxTotalBytes = MOVABLE_SHARE_OF_LOG * (store.log.maxOffset() - store.log.minOffset());
+    this.earlyRoll = new EarlyRoll(timers, this.output, this.readers, below, { maxBytes, maxTotalBytes });
     return this.earlyRoll;
   }
 

@@ -9,13 +9,13 @@ import {
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
-import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
+import { HALF_TOPIC, decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
 import { topicLabel } from '../../core/metrics/topic-label';
 import { sendersMayPublish } from '../../core/access/sent-by';
 import { waitsForReplicas } from '../../core/write/ack-waiter';
 import { rejectionOf } from '../../core/write/put-rejection';
-import { halfOf, senderOf, toReal, type Half } from './half-message';
+import { halfOf, isMovedFrom, senderOf, toReal, type Half } from './half-message';
 import { decideLate, type FinalOutcome, type Outcome, type Resolution } from './outcome';
 import { OutcomeSearch } from './outcome-search';
 import type { TransactionCounts } from './transaction-metrics';
@@ -27,6 +27,8 @@ type End = HeaderOf<typeof Requests.EndTransaction.header>;
 
 const COMMIT = 8;
 const ROLLBACK = 12;
+/** A send that was repeated has left further half messages with the same id. */
+const COPIES_EXAMINED = 8;
 
 const CONFLICTS: Record<FinalOutcome, string> = {
   commit: 'the transaction was committed, and its message is delivered',
@@ -111,8 +113,8 @@ export class EndTransaction {
       );
     }
 
-    const message = this.messageOf(end);
-    const half = this.checked(message, end, request, peer);
+    const { message, offset } = this.messageOf(end, leader);
+    const half = this.checked(message, { ...end, tranStateTableOffset: offset }, request, peer);
     const isOpen = !leader.hasEnded(half);
     const isOverdue = half.immunityMs !== undefined && attempts.arrivedMs - half.storeTimestamp > half.immunityMs;
     if (isOpen && isOverdue && !end.fromTransactionCheck) {
@@ -178,13 +180,30 @@ export class EndTransaction {
     return !('code' in placed) && search.isCommitted(placed) ? 'commit' : undefined;
   }
 
-  private messageOf({ commitLogOffset }: End): StoredMessage {
-    const { store } = this.deps;
+  /** The half message that a request names, or its last copy, with the offset in the half queue that it must have. */
+  private messageOf(end: End, leader: TransactionLeader): { message: StoredMessage; offset: number } {
+    const { store, topics } = this.deps;
+    const { commitLogOffset } = end;
     const record = store.reads.attempt(() => store.indexedRecordAt(commitLogOffset));
-    if (record === undefined) {
+    const named = record && decodeMessage(record);
+    const half = named && halfOf(named);
+    const copy = half === undefined || leader.hasEnded(half) ? this.lastCopyOf(end) : undefined;
+    const message = copy ?? named;
+    if (message === undefined) {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `there is no half message at offset ${commitLogOffset}`);
     }
-    return withoutDeletedLmqs(this.deps.topics, decodeMessage(record));
+    return { message: withoutDeletedLmqs(topics, message), offset: copy?.queueOffset ?? end.tranStateTableOffset };
+  }
+
+  /** A full disk may have moved the half message. @throws NotCached */
+  private lastCopyOf({ commitLogOffset, transactionId, msgId }: End): StoredMessage | undefined {
+    const { store } = this.deps;
+    const id = transactionId || msgId;
+    if (!id) return undefined;
+    const { records } = store.reads.attempt(() =>
+      store.queryByKey(HALF_TOPIC, id, COPIES_EXAMINED, 0, Number.MAX_SAFE_INTEGER),
+    );
+    return records.map((record) => decodeMessage(record)).findLast((copy) => isMovedFrom(copy, commitLogOffset));
   }
 
   private checked(message: StoredMessage, end: End, request: RemotingCommand, peer: Peer): Half {

@@ -19,23 +19,27 @@ const HOUR_MS = 3_600_000;
  */
 export class HalfMover {
   constructor(
-    private readonly deps: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'acks'>,
+    private readonly deps: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'acks' | 'kept'>,
     private readonly transactions: TransactionService,
     private readonly options: TransactionCheckOptions,
   ) {}
 
   /** See `Mover`. */
   async moveBelow(logOffset: number, maxBytes: number): Promise<boolean> {
-    const { store, acks, host } = this.deps;
+    const { store, acks, host, kept } = this.deps;
     const { leader } = this.transactions;
     if (leader === undefined) return false;
     const halves = [...leader.open()].filter(({ physicalOffset }) => physicalOffset < logOffset);
-    // The sender knows only the original, so a copy can be decided only by a check.
+    // The sender knows only the original. Only a master of this release finds the copy, and only through the key index.
+    const findsCopies = kept.switch.isOn && store.options.messageIndexEnable;
     const youngFromMs = host.clock.wallMs() - FREQUENT_CHECKS * this.options.transactionCheckInterval;
-    if (halves.some(({ storeTimestamp }) => storeTimestamp > youngFromMs)) return false;
+    const isYoung = ({ storeTimestamp }: Half): boolean => storeTimestamp > youngFromMs;
+    if (!findsCopies && halves.some(isYoung)) return false;
 
     const messages = await this.read(halves, Math.min(maxBytes, MAX_MOVED_BYTES));
     if (messages === undefined) return false;
+    // A transaction gets its frequent checks, however short the retention or wrong its sender's clock is.
+    if (messages.entries().some(([half, message]) => isYoung(half) && this.isExpired(message))) return false;
     const mayWrite = (): boolean => this.transactions.leader === leader && acks.rejection() === undefined;
     await store.reads.forEach(messages, ([half, message]) => {
       if (mayWrite() && !leader.hasEnded(half)) this.move(half, message);
@@ -57,14 +61,17 @@ export class HalfMover {
     return bytes <= maxBytes && messages.size === halves.length ? messages : undefined;
   }
 
+  /** A copy has a new store time, so only the born time keeps it from being moved forever. RocketMQ goes by it too. */
+  private isExpired({ bornTimestamp }: StoredMessage): boolean {
+    return bornTimestamp < this.deps.store.expiryClock.nowMs() - reservedHoursOf(this.options) * HOUR_MS;
+  }
+
   private move(half: Half, message: StoredMessage): void {
     const { deps, transactions } = this;
     const { store, topics } = deps;
-    // A copy has a new store time, so only the born time keeps it from being moved forever. RocketMQ goes by it too.
-    const isExpired = message.bornTimestamp < store.expiryClock.nowMs() - reservedHoursOf(this.options) * HOUR_MS;
     if (isForDeletedTopic(topics, half.realTopic, half.physicalOffset)) {
       transactions.ended(half, 'discard');
-    } else if (isExpired) {
+    } else if (this.isExpired(message)) {
       discard(deps, transactions, half, message);
     } else if (store.putDerived(toMoved(withoutDeletedLmqs(topics, message))).status === 'PUT_OK') {
       transactions.ended(half, 'move');

@@ -34,8 +34,7 @@ export async function resumeCheck(
   );
   if (!/^([\da-f]{32}|[\da-f]{56})$/i.test(msgId)) throw notFound;
   const { physicalOffset } = parseOffsetMessageId(msgId);
-  await core.queues.untilDispatched(physicalOffset, request);
-  const record = core.store.indexedRecordAt(physicalOffset);
+  const record = await core.queues.complete(() => core.queues.messageAt(physicalOffset, request));
   const message = record && reopened(decodeMessage(record));
   // Only the named topic was authorized.
   if (message === undefined || ![undefined, TRANS_CHECK_MAX_TIME_TOPIC, message.topic].includes(named)) throw notFound;

@@ -30,6 +30,7 @@ type Core = Pick<
   | 'host'
   | 'config'
   | 'store'
+  | 'kept'
   | 'role'
   | 'topics'
   | 'offsets'

@@ -29,6 +29,8 @@ interface PopProgress {
   unackedBelow(queue: GroupQueue, end: number): { count: number; oldestOffset: number };
   /** How many unacknowledged messages consumers are working on. The others wait for their retry. */
   heldCount(queue: GroupQueue): number;
+  /** Whether `unackedBelow` knows all messages. A new master has to read the checkpoints first. */
+  isComplete(): boolean;
 }
 
 /**

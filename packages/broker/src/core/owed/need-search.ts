@@ -149,19 +149,18 @@ export class NeedSearch {
     }));
     const found = this.waitingOf(source, queueId);
     const waiting = found && { ...found, offset: Math.max(found.offset, givenUpBelow('')) };
-    return needsOf({ first, end, readers, waiting, isDiagnostic: isDiagnosticTopic(core, topic) });
+    const isRetained = core.kept.retention.isLonger(queueName);
+    return needsOf({ first, end, readers, waiting, isRetained, isDiagnostic: isDiagnosticTopic(core, topic) });
   }
 
   /** @throws NotCached */
   private waitingOf({ queueName, former }: Source, queueId: number): Waiting | undefined {
     const { core } = this;
     if (queueName === TRANS_CHECK_MAX_TIME_TOPIC) {
-      // They expire, or one of them would keep all later files for ever.
-      return {
-        kind: 'discarded',
-        group: '',
-        offset: this.queueOffsetAt(queueName, queueId, core.store.unexpiredStart),
-      };
+      // They expire, or one of them would keep all later files for ever. Those in kept files do so by their floor.
+      const { unexpiredStart, log } = core.store;
+      const offset = this.queueOffsetAt(queueName, queueId, unexpiredStart > log.minOffset() ? unexpiredStart : 0);
+      return { kind: 'discarded', group: '', offset };
     }
     if (core.queues.hasSource(queueName, queueId)) return { kind: 'values', group: '', offset: 0 };
     const hasWaiting = isApplicationTopic(core, queueName) && !this.liteParents.has(queueName);
@@ -189,12 +188,10 @@ export class NeedSearch {
     for (const { group, offset } of this.liteReaders?.(queueName) ?? []) yield { kind: 'lite-group', group, offset };
   }
 
-  /** The log cannot tell which archived messages precede an offset, so none of them counts. @throws NotCached */
+  /** @throws NotCached */
   private queueOffsetAt(queueName: string, queueId: number, logOffset: number): number {
-    const { store, queues } = this.core;
     if (logOffset === Infinity) return Infinity;
-    const isArchived = queues.hasArchive && !queues.hasSource(queueName, queueId) && logOffset <= store.log.minOffset();
-    return logOffset <= 0 || isArchived ? 0 : store.queueOffsetAt(queueName, queueId, logOffset);
+    return logOffset <= 0 ? 0 : this.core.queues.queueOffsetAt(queueName, queueId, logOffset);
   }
 }
 
@@ -207,14 +204,15 @@ export function needsInLog(core: WithReaders, { topic, queueName, queueId, needs
   const { config, queues, store } = core;
   if (queues.hasSource(queueName, queueId)) return [];
   const unheld = needs.filter(({ kind, isReceived }) => kind === 'member' || !isReceived);
-  // Lite topics are not archived.
-  if (!queues.hasArchive || queueName !== topic) return unheld;
-  if (config.fileReservedTime !== undefined || queues.archivedHours > reservedHoursOf(config)) return [];
-
-  // The archive keeps an expired file only for as long as the log has it.
   const first = store.minOffsetInQueue(queueName, queueId);
-  const end = store.queueOffsetAt(queueName, queueId, store.unexpiredStart);
-  return unheld
-    .map((need) => ({ ...need, from: Math.max(need.from, first), to: Math.min(need.to, end) }))
-    .filter(({ from, to }) => from < to);
+  const within = (end: number): Need[] =>
+    unheld
+      .map((need) => ({ ...need, from: Math.max(need.from, first), to: Math.min(need.to, end) }))
+      .filter(({ from, to }) => from < to);
+  // Lite topics are not in the bucket.
+  if (!queues.hasBucket || queueName !== topic) return within(Infinity);
+  if (config.fileReservedTime !== undefined || queues.bucketHours > reservedHoursOf(config)) return [];
+
+  // The bucket keeps an expired file only for as long as the log has it.
+  return within(store.queueOffsetAt(queueName, queueId, store.unexpiredStart));
 }

@@ -39,13 +39,15 @@ export interface QueueFacts {
   readonly readers: readonly Reader[];
   /** Undefined if the queue has only copies or the broker's own records. */
   readonly waiting: Waiting | undefined;
+  /** Its topic keeps all of them, for a `reserve.time` that is longer than the broker's. */
+  readonly isRetained?: boolean | undefined;
   /** It has traces or the like, which are worth no outage. */
   readonly isDiagnostic: boolean;
 }
 
 /** A reader needs the messages from `from` up to, but not including, `to`. */
 export interface Need {
-  readonly kind: Reader['kind'] | Waiting['kind'];
+  readonly kind: Reader['kind'] | Waiting['kind'] | 'retention';
   readonly group: string;
   readonly from: number;
   readonly to: number;
@@ -56,7 +58,7 @@ export interface Need {
 }
 
 /** @returns the lowest offset first. A queue that nobody needs has none */
-export function needsOf({ first, end, readers, waiting, isDiagnostic }: QueueFacts): Need[] {
+export function needsOf({ first, end, readers, waiting, isRetained, isDiagnostic }: QueueFacts): Need[] {
   const needs: Need[] = [];
   const add = (need: Need): void => {
     const from = Math.max(need.from, first);
@@ -78,5 +80,6 @@ export function needsOf({ first, end, readers, waiting, isDiagnostic }: QueueFac
       add({ kind, group, from: offset, to: end, isOwed: kind !== 'discarded', isReceived: false });
     }
   }
+  if (isRetained === true) add({ kind: 'retention', group: '', from: first, to: end, isOwed: true, isReceived: false });
   return needs.sort((a, b) => a.from - b.from);
 }

@@ -6,8 +6,12 @@ export interface ArchivedQueue {
   readonly minOffset: number;
   /** storeTimestamp of the message at `minOffset`. */
   readonly earliestMs: number;
-  /** No message that is only in the archive was stored later. */
-  readonly latestMs: number;
+  /** None of its messages precedes this commit log offset. */
+  readonly firstLogOffset: number;
+  /** The message at this queue offset was stored no later. */
+  latestMsAt(offset: number): number;
+  /** The messages below the result precede this commit log offset. Some later ones may do so too. */
+  offsetAt(logOffset: number): number;
   /**
    * Like `MessageStore.getMessages`, for an offset from `minOffset` up to the local queue's first.
    * @throws NotLoaded
@@ -15,6 +19,17 @@ export interface ArchivedQueue {
   get(offset: number, maxCount: number, maxBytes: number, filter?: MessageFilter): GetResult;
   /** Queue offset of the first archived message stored at or after the time; Infinity if there is none. */
   offsetByTime(timestampMs: number, user?: string): Promise<number>;
+}
+
+/** The result of a read that has found no message. */
+export function emptyResult(
+  status: GetResult['status'],
+  next: number,
+  minOffset: number,
+  maxOffset: number,
+): GetResult {
+  const nothing = { chunks: [], count: 0, bytes: 0, suggestPullingFromSlave: false };
+  return { status, nextBeginOffset: next, minOffset, maxOffset, ...nothing };
 }
 
 /** A search by key among the records stored in [`beginMs`, `endMs`]. */
@@ -38,8 +53,6 @@ export interface KeyQuery {
 export interface Archive {
   /** It has no record below this commit log offset. */
   readonly minLogOffset: number;
-  /** For how long it keeps a message that the local log no longer has, counted from its store time. */
-  readonly reservedHours: number;
   /** Undefined if the archive has nothing of the queue. Does no I/O. */
   queue(topic: string, queueId: number): ArchivedQueue | undefined;
   /** The record that the archive's index has at this commit log offset, which comes from a client. @throws NotLoaded */

@@ -1,15 +1,25 @@
 import type { MessageFilter, MessageStore, KeyQueryResult } from '@batonmq/broker-store';
-import { type GetResult, KeyQueryBudget, NotCached, NotLoaded } from '@batonmq/broker-store/internals';
+import { Block, NotLoaded, type GetResult } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
-import { TaskScheduler, awaitInSteps, firstIndex, type WaitingSteps } from '@batonmq/host/internals';
-import { decodeMessage, type UntrustedOffset } from '@batonmq/message';
-import { RequestRejected, ResponseCode, type Peer, type RemotingCommand } from '@batonmq/remoting';
-import { entryBytes, type Payer } from '@batonmq/remoting/internals';
+import { firstIndex } from '@batonmq/host/internals';
+import { decodeMessage, type StoredMessage, type UntrustedOffset } from '@batonmq/message';
+import type { Peer, RemotingCommand } from '@batonmq/remoting';
+import type { Payer } from '@batonmq/remoting/internals';
 import { BrokerError } from '../../errors';
-import type { Archive, ArchivedQueue, KeyQuery } from './archive';
+import { readQueue } from '../../state/log-reader';
+import { emptyResult, type Archive, type ArchivedQueue, type KeyQuery } from './archive';
 import { DispatchWaits } from './dispatch-waits';
-import { OTHER_REQUESTS } from './load-waits';
+import { KeyQueries } from './key-queries';
 import { withoutForeignRetries } from './retry-owner';
+
+const READ_BYTES = 1 << 20;
+
+/** The messages of a topic that its own retention has ended. They may still be on the disk. */
+export interface ExpiredPrefix {
+  readonly storedBeforeMs: number;
+  /** By queue id. */
+  readonly firstOffsets: readonly number[];
+}
 
 /** A queue that is not read from the commit log. */
 export interface QueueSource {
@@ -30,33 +40,49 @@ export class Queues {
 
   private readonly listeners: ReadListener[] = [];
 
-  private archive: Archive | undefined;
+  private bucket: { readonly archive: Archive; readonly reservedHours: () => number } | undefined;
+  private kept: Archive | undefined;
+  private readonly expired = new Map<string, ExpiredPrefix>();
+  private expiries = 0;
 
   private readonly dispatchWaits: DispatchWaits;
-  private readonly longQueries: TaskScheduler;
+  private readonly keyQueries: KeyQueries;
 
   constructor(
     timers: Host['timers'],
     private readonly store: MessageStore,
     private readonly deletedAt: (topic: string) => number | undefined,
-    private readonly waitPayerOf: (request: RemotingCommand) => Payer,
+    waitPayerOf: (request: RemotingCommand) => Payer,
   ) {
     this.dispatchWaits = new DispatchWaits(timers, store, waitPayerOf);
-    this.longQueries = new TaskScheduler(timers);
+    this.keyQueries = new KeyQueries(timers, store, {
+      waitPayerOf,
+      archive: () => ((this.archive?.minLogOffset ?? Infinity) < Infinity ? this.archive : undefined),
+      isCurrent: (record) => this.isCurrent(record),
+    });
   }
 
-  /** The commit log offset of the oldest record that can be read, locally or from the archive. */
+  /**
+   * The commit log offset of the oldest record that can be read, although its topic is deleted. Kept files do not
+   * count, because they drop such records.
+   */
   get minLogOffset(): number {
-    return Math.min(this.store.log.minOffset(), this.archive?.minLogOffset ?? Infinity);
+    return Math.min(this.store.log.minOffset(), this.bucket?.archive.minLogOffset ?? Infinity);
   }
 
-  get hasArchive(): boolean {
-    return this.archive !== undefined;
+  /** Grows whenever the start of some queue may have moved. */
+  get expiryMark(): number {
+    return this.minLogOffset + this.expiries;
   }
 
-  /** For how long the archive keeps a message; 0 without one. */
-  get archivedHours(): number {
-    return this.archive?.reservedHours ?? 0;
+  /** Whether tiered storage has a copy of the log. */
+  get hasBucket(): boolean {
+    return this.bucket !== undefined;
+  }
+
+  /** For how long the bucket keeps a message that the log no longer has, counted from its store time; 0 without one. */
+  get bucketHours(): number {
+    return this.bucket?.reservedHours() ?? 0;
   }
 
   /** Whether a queue is read from a `QueueSource`. */
@@ -64,10 +90,26 @@ export class Queues {
     return this.find(topic, queueId) !== undefined;
   }
 
-  /** @throws BrokerError BAD_CONFIG if there is one already */
-  setArchive(archive: Archive): void {
-    if (this.archive !== undefined) throw new BrokerError('BAD_CONFIG', 'two capabilities provide an archive');
-    this.archive = archive;
+  /** It is then the only archive. @throws BrokerError BAD_CONFIG if there is one already */
+  setBucket(archive: Archive, reservedHours: () => number): void {
+    if (this.bucket !== undefined) throw new BrokerError('BAD_CONFIG', 'two capabilities provide an archive');
+    this.bucket = { archive, reservedHours };
+  }
+
+  setKept(archive: Archive): void {
+    this.kept = archive;
+  }
+
+  /** Hides the oldest messages of a topic, or shows again what is still stored. */
+  setExpired(topic: string, prefix: ExpiredPrefix | undefined): void {
+    if (String(prefix?.firstOffsets) !== String(this.expired.get(topic)?.firstOffsets)) this.noteExpiry();
+    if (prefix === undefined) this.expired.delete(topic);
+    else this.expired.set(topic, prefix);
+  }
+
+  /** Call when kept messages have gone. */
+  noteExpiry(): void {
+    this.expiries++;
   }
 
   /** @param find returns the source of a queue, if any; runs on every read, so keep it fast */
@@ -111,6 +153,52 @@ export class Queues {
     maxBytes: number,
     filter?: MessageFilter,
   ): GetResult {
+    const first = this.firstUnexpired(topic, queueId);
+    if (first === 0) return this.getStored(topic, queueId, offset, maxCount, maxBytes, filter);
+    const minOffset = this.minOffsetInQueue(topic, queueId);
+    if (offset < minOffset) {
+      return emptyResult('OFFSET_TOO_SMALL', minOffset, minOffset, this.maxOffsetInQueue(topic, queueId));
+    }
+    return { ...this.getStored(topic, queueId, offset, maxCount, maxBytes, filter), minOffset };
+  }
+
+  /**
+   * Like `readQueue`, for the broker's own work, which kept files serve too.
+   * @throws NotLoaded; HostError
+   */
+  readRecords(
+    topic: string,
+    queueId: number,
+    offset: number,
+    maxCount: number,
+  ): { records: StoredMessage[]; next: number } {
+    const kept = offset < this.store.minOffsetInQueue(topic, queueId) ? this.keptQueue(topic, queueId) : undefined;
+    if (kept === undefined) return readQueue(this.store, topic, queueId, offset, maxCount);
+    const { chunks, nextBeginOffset } = kept.get(Math.max(offset, kept.minOffset), maxCount, READ_BYTES);
+    const records = chunks.flatMap((bytes) => new Block(bytes).records()).map((record) => decodeMessage(record));
+    return { records, next: nextBeginOffset };
+  }
+
+  /** Like `BackgroundReads.complete`, for a read that may also need the archive. @throws what its load throws */
+  async complete<T>(read: () => T): Promise<T> {
+    for (;;) {
+      try {
+        return await this.store.reads.complete(read);
+      } catch (error) {
+        if (!(error instanceof NotLoaded)) throw error;
+        await error.loaded;
+      }
+    }
+  }
+
+  private getStored(
+    topic: string,
+    queueId: number,
+    offset: number,
+    maxCount: number,
+    maxBytes: number,
+    filter?: MessageFilter,
+  ): GetResult {
     const source = this.find(topic, queueId);
     const { reads } = this.store;
     if (source !== undefined) return reads.attempt(() => source.get(offset, maxCount, maxBytes, filter));
@@ -129,8 +217,39 @@ export class Queues {
   }
 
   minOffsetInQueue(topic: string, queueId: number): number {
-    const other = this.find(topic, queueId) ?? this.archived(topic, queueId);
-    return other?.minOffset ?? this.store.minOffsetInQueue(topic, queueId);
+    return Math.max(this.firstStored(topic, queueId), this.firstUnexpired(topic, queueId));
+  }
+
+  get hasKeptFiles(): boolean {
+    return (this.kept?.minLogOffset ?? Infinity) < Infinity;
+  }
+
+  /** Like `minOffsetInQueue`, for `readRecords`. */
+  firstLocal(topic: string, queueId: number): number {
+    return this.keptQueue(topic, queueId)?.minOffset ?? this.store.minOffsetInQueue(topic, queueId);
+  }
+
+  /** Whether some of the queue's messages are only in kept files. */
+  hasKept(topic: string, queueId: number): boolean {
+    return this.keptQueue(topic, queueId) !== undefined;
+  }
+
+  /**
+   * Like `MessageStore.queueOffsetAt`. The archive cannot tell exactly which of its messages precede an offset, so the
+   * result is too low there.
+   * @throws NotCached
+   */
+  queueOffsetAt(topic: string, queueId: number, logOffset: number): number {
+    const isArchived = logOffset <= this.store.log.minOffset() && !this.hasSource(topic, queueId);
+    const archived = isArchived ? this.archived(topic, queueId) : undefined;
+    return archived?.offsetAt(logOffset) ?? this.store.queueOffsetAt(topic, queueId, logOffset);
+  }
+
+  /** Like `MessageStore.logOffsetOf`. For a kept message, the result can be too low. @throws NotCached */
+  logOffsetNear(topic: string, queueId: number, offset: number): number {
+    const localMin = this.store.minOffsetInQueue(topic, queueId);
+    const kept = offset < localMin ? this.keptQueue(topic, queueId) : undefined;
+    return kept?.firstLogOffset ?? this.store.logOffsetOf(topic, queueId, offset);
   }
 
   maxOffsetInQueue(topic: string, queueId: number): number {
@@ -152,7 +271,17 @@ export class Queues {
     user: string | undefined,
   ): Promise<number> {
     const inSource = await this.store.reads.complete(() => this.searchSource(topic, queueId, timestampMs, boundary));
-    return inSource ?? this.searchLog(topic, queueId, timestampMs, boundary, user);
+    const found = inSource ?? (await this.searchLog(topic, queueId, timestampMs, boundary, user));
+    return Math.max(found, this.firstUnexpired(topic, queueId));
+  }
+
+  /** The offset of the first message that was stored at or after a time, even if its topic's retention hides it. */
+  async firstStoredSince(topic: string, queueId: number, timestampMs: number): Promise<number> {
+    const { store } = this;
+    const earliest = (): number => this.archived(topic, queueId)?.earliestMs ?? store.earliestTime(topic, queueId);
+    // Nearly all queues have nothing older, which takes one read to find out.
+    if ((await store.reads.complete(earliest)) >= timestampMs) return this.firstStored(topic, queueId);
+    return this.searchLog(topic, queueId, timestampMs, 'LOWER', undefined);
   }
 
   private searchSource(topic: string, queueId: number, timestampMs: number, boundary: Boundary): number | undefined {
@@ -180,20 +309,25 @@ export class Queues {
     });
     if (typeof local === 'number') return local;
     const { archived, localMin } = local;
-    const first = Math.min(localMin, await archived.offsetByTime(fromMs, user));
+    const first = Math.min(localMin, Math.max(archived.minOffset, await archived.offsetByTime(fromMs, user)));
     return boundary === 'LOWER' ? first : Math.max(archived.minOffset, first - 1);
   }
 
   /** See `MessageStore.earliestTime`. */
   earliestTime(topic: string, queueId: number): number {
-    return this.archived(topic, queueId)?.earliestMs ?? this.store.earliestTime(topic, queueId);
+    const storedMs = this.archived(topic, queueId)?.earliestMs ?? this.store.earliestTime(topic, queueId);
+    const prefix = this.expired.get(topic);
+    if (prefix === undefined || storedMs >= prefix.storedBeforeMs) return storedMs;
+    const first = this.minOffsetInQueue(topic, queueId);
+    const isArchived = first < this.store.minOffsetInQueue(topic, queueId);
+    return isArchived ? prefix.storedBeforeMs : this.store.timeAt(topic, queueId, first);
   }
 
   /** Like `MessageStore.timeAt`. For an archived message it returns the latest possible time, without I/O. */
   latestTimeAt(topic: string, queueId: number, offset: number): number {
     const storedMs = this.store.timeAt(topic, queueId, offset);
     const archived = storedMs < 0 ? this.archived(topic, queueId) : undefined;
-    return archived !== undefined && offset >= archived.minOffset ? archived.latestMs : storedMs;
+    return archived !== undefined && offset >= archived.minOffset ? archived.latestMsAt(offset) : storedMs;
   }
 
   /**
@@ -207,7 +341,8 @@ export class Queues {
     }
     const dispatched = this.untilDispatched(physicalOffset, request);
     if (dispatched !== undefined) throw new NotLoaded(() => dispatched);
-    return this.store.reads.attempt(() => this.store.indexedRecordAt(physicalOffset));
+    const record = this.store.reads.attempt(() => this.store.indexedRecordAt(physicalOffset));
+    return record && (this.expired.size === 0 || this.isCurrent(record)) ? record : undefined;
   }
 
   /** See `DispatchWaits.until`. */
@@ -217,61 +352,33 @@ export class Queues {
 
   /** See `MessageStore.queryByKey`. @returns a promise only if it takes several steps, or has to search the archive */
   queryByKey(query: KeyQuery, request: RemotingCommand, peer: Peer): KeyQueryResult | Promise<KeyQueryResult> {
-    const indexed = this.attemptStep(this.queryIndex(query));
-    if (!(indexed instanceof NotCached) && indexed.resume === undefined) return this.withArchived(query, indexed);
-    // It starts again when the earlier long queries have ended, so that it holds no matches while it waits.
-    const reservation = this.waitPayerOf(request).reserve(entryBytes(request));
-    return this.longQueries
-      .run(this.queryInSteps(query, peer))
-      .finally(() => reservation.release())
-      .then((found) => this.withArchived(query, found as KeyQueryResult));
-  }
-
-  private queryIndex({ topic, key, maxNum, beginMs, endMs, kind }: KeyQuery): () => KeyQueryResult {
-    return this.store.keyQuery(topic, key, maxNum, beginMs, endMs, kind);
-  }
-
-  private attemptStep(step: () => KeyQueryResult): KeyQueryResult | NotCached {
-    try {
-      const { reads } = this.store;
-      return reads.onBehalfOf(OTHER_REQUESTS, () => reads.attempt(step));
-    } catch (error) {
-      if (error instanceof NotCached) return error;
-      throw error;
-    }
-  }
-
-  private *queryInSteps(query: KeyQuery, peer: Peer): WaitingSteps<KeyQueryResult> {
-    for (const step = this.queryIndex(query); !peer.closed; yield) {
-      const found = this.attemptStep(step);
-      if (found instanceof NotCached) yield* awaitInSteps(found.loaded);
-      else if (found.resume === undefined) return found;
-    }
-    throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'the client has disconnected');
-  }
-
-  private withArchived(query: KeyQuery, indexed: KeyQueryResult): KeyQueryResult | Promise<KeyQueryResult> {
-    const { store, archive } = this;
-    const local = { ...indexed, records: indexed.records.filter(this.isCurrent) };
-    const limit = Math.min(query.maxNum, store.options.maxMsgsNumBatch);
-    const isComplete = local.records.length >= (query.isUnique ? 1 : limit);
-    if (archive === undefined || isComplete || !store.options.messageIndexEnable) return local;
-    // The tail cache can still have records of deleted files.
-    const logStart = store.log.minOffset();
-    const newer = local.records.filter((record) => decodeMessage(record).physicalOffset >= logStart);
-    const budget = new KeyQueryBudget(query.topic);
-    for (const record of newer) budget.match(record);
-    return archive.queryByKey({ ...query, maxNum: limit - newer.length }, logStart, budget).then((older) => {
-      const records = [...older, ...newer].filter(this.isCurrent);
-      return { ...local, records, isTruncated: records.length < limit && (local.isTruncated || budget.isSpent) };
-    });
+    return this.keyQueries.run(query, request, peer);
   }
 
   /** The key index and the archive keep the records of a deleted topic, whose name can pass to another user. */
-  private readonly isCurrent = (record: Buffer): boolean => {
-    const { topic, physicalOffset } = decodeMessage(record);
-    return physicalOffset >= (this.deletedAt(topic) ?? 0);
-  };
+  private isCurrent(record: Buffer): boolean {
+    const { topic, queueId, queueOffset, physicalOffset } = decodeMessage(record);
+    const isExpired = queueOffset >= 0 && queueOffset < this.firstUnexpired(topic, queueId);
+    return physicalOffset >= (this.deletedAt(topic) ?? 0) && !isExpired;
+  }
+
+  private get archive(): Archive | undefined {
+    return this.bucket?.archive ?? this.kept;
+  }
+
+  private firstStored(topic: string, queueId: number): number {
+    const other = this.find(topic, queueId) ?? this.archived(topic, queueId);
+    return other?.minOffset ?? this.store.minOffsetInQueue(topic, queueId);
+  }
+
+  private firstUnexpired(topic: string, queueId: number): number {
+    const first = this.expired.size === 0 ? undefined : this.expired.get(topic)?.firstOffsets[queueId];
+    return first === undefined ? 0 : Math.min(first, this.maxOffsetInQueue(topic, queueId));
+  }
+
+  private keptQueue(topic: string, queueId: number): ArchivedQueue | undefined {
+    return this.bucket === undefined ? this.archived(topic, queueId) : undefined;
+  }
 
   /** The archived queue, if it begins before the local one. */
   private archived(topic: string, queueId: number): ArchivedQueue | undefined {

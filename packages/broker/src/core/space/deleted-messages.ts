@@ -1,9 +1,11 @@
+import { codeOf, errorFields } from '@batonmq/host';
 import { copyString } from '@batonmq/host/internals';
 import { LRUCache } from '@batonmq/host/lru-cache';
 import type { Metric } from '@batonmq/metrics';
 import { DELETED_OWED_PREFIX, encodeSpaceHolder, type SpaceHolder } from '@batonmq/protocol';
-import type { BrokerCore } from '../core';
-import { NeedSearch, needsInLog } from '../owed/need-search';
+import { NeedSearch, needsInLog, type NeededQueue } from '../owed/need-search';
+import type { Need } from '../owed/needs';
+import type { WithReaders } from '../steps/readers';
 import { holderOf } from './owed';
 
 /** Beyond this, the holders without a recent loss are forgotten. */
@@ -17,6 +19,8 @@ export interface Loss {
   count: number;
 }
 
+type EndOf = (topic: string, queueId: number) => number;
+
 const keyOf = ({ holder, isOwed }: Omit<Loss, 'count'>): string => `${isOwed} ${encodeSpaceHolder(holder)}`;
 
 /** Tells the log, `doctor` and the metrics whose messages a master has deleted for space, until the broker stops. */
@@ -27,25 +31,50 @@ export class DeletedMessages {
     sizeCalculation: () => 1,
   });
 
-  constructor(private readonly core: BrokerCore) {
+  constructor(private readonly core: WithReaders) {
     core.metrics.add(this.metric());
     core.runtimeInfo.add(() => this.runtimeInfo());
   }
 
   /**
-   * The unread messages below a commit log offset, the largest loss first.
-   * @throws StoreError STORE_STOPPED; HostError
+   * Call before the log below an offset is deleted. Never rejects.
+   * @returns a function that reports the losses, to be called afterwards
    */
-  async findBelow(logOffset: number): Promise<Loss[]> {
+  beforeLogLoss(logOffset: number): Promise<() => void> {
     const { core } = this;
+    const unsaved = (queue: NeededQueue): Need[] =>
+      needsInLog(core, queue).map((need) => {
+        return { ...need, from: core.kept.files.catalog.savedTo(queue.queueName, queue.queueId, need.from) };
+      });
+    return this.before(unsaved, (topic, queueId) => core.store.queueOffsetAt(topic, queueId, logOffset));
+  }
+
+  /** Like `beforeLogLoss`. @param endOf the queue offset below which the archive loses the messages of a queue */
+  beforeArchiveLoss(endOf: EndOf): Promise<() => void> {
+    return this.before(({ needs }) => needs, endOf);
+  }
+
+  private async before(needsOf: (queue: NeededQueue) => readonly Need[], endOf: EndOf): Promise<() => void> {
+    const { host, role } = this.core;
+    const losses = await this.find(needsOf, endOf).catch((error: unknown) => {
+      if (codeOf(error) !== 'STORE_STOPPED') {
+        host.log.warn(errorFields(error), 'cannot tell whose messages are deleted');
+      }
+      return [];
+    });
+    return () => (role.isMaster ? this.note(losses) : this.noteLacking(losses));
+  }
+
+  /** @returns the largest loss first @throws StoreError STORE_STOPPED; HostError */
+  private async find(needsOf: (queue: NeededQueue) => readonly Need[], endOf: EndOf): Promise<Loss[]> {
     const losses = new Map<string, Loss>();
-    const search = await NeedSearch.begin(core);
+    const search = await NeedSearch.begin(this.core);
     await search.forEach((queue) => {
-      const end = core.store.queueOffsetAt(queue.queueName, queue.queueId, logOffset);
+      const end = endOf(queue.queueName, queue.queueId);
       // The members of a group lose the same messages, and the first one loses the most.
       const counted = new Set<string>();
-      for (const need of needsInLog(core, queue)) {
-        if (need.isReceived || need.from >= end) continue;
+      for (const need of needsOf(queue)) {
+        if (need.isReceived || need.from >= Math.min(end, need.to)) continue;
         const whose = { holder: holderOf(need, queue.topic), isOwed: need.isOwed };
         const key = keyOf(whose);
         if (!counted.has(key)) {
@@ -75,7 +104,7 @@ export class DeletedMessages {
   }
 
   /** For a slave. Consumers still get these messages from the master, so they are no loss yet. */
-  noteLacking(losses: readonly Loss[]): void {
+  private noteLacking(losses: readonly Loss[]): void {
     for (const { holder, count } of losses.filter(({ isOwed }) => isOwed).slice(0, MAX_LOGGED_AT_ONCE)) {
       const fields = { holder: holder.kind, group: holder.group, topic: holder.topic, messages: count };
       this.core.host.log.warn(fields, "deleted this slave's copy of expired owed messages; a failover would lose them");

@@ -6,7 +6,8 @@
  * - `findOldestNeeds` translates the needs of `../owed` into offsets of the log.
  * - `MasterRelease` combines them with the holds, and moves the few records that alone keep a file.
  * - `SlaveRelease` asks the master, so that all replicas keep the same messages.
- * - `DeletedMessages` reports the messages that had to go nevertheless.
+ * - `../kept` saves what is needed of a file, so that it can go nevertheless.
+ * - `DeletedMessages` reports the messages that had to go with their file.
  * - `DiskSpace` (this file) serves the cleaner, and reports what holds the space.
  */
 import { Fullness, UNKNOWN_NEEDS, cleaningModeOf, type NeededLog, type OwedLog } from '@batonmq/broker-store/internals';
@@ -16,10 +17,12 @@ import { Requests, SPACE_HOLDER_KEY, encodeSpaceHolder, type SpaceHolder } from 
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { LifecycleHooks } from '../../capability';
 import type { BrokerCore } from '../core';
-import { DeletedMessages } from './deleted-messages';
+import { FloorSource } from '../kept/floor-source';
+import { KeptUpkeep } from '../kept/kept-upkeep';
+import { LogKeeper } from '../kept/log-keeper';
 import { explainFullDisk, releaseCommand } from './holder-text';
 import { MasterRelease } from './master-release';
-import type { Release } from './owed';
+import type { Release, ReleaseQuery } from './owed';
 import { SlaveRelease } from './slave-release';
 
 const WATCH_MS = 1000;
@@ -29,7 +32,8 @@ const UNKNOWN: Release = { ...UNKNOWN_NEEDS, held: { offset: 0 } };
 
 /** See the top of this file. */
 export class DiskSpace implements OwedLog, LifecycleHooks {
-  private readonly deleted: DeletedMessages;
+  readonly saver: LogKeeper;
+  private readonly upkeep: KeptUpkeep;
   private readonly asMaster: MasterRelease;
   private readonly asSlave: SlaveRelease;
   private readonly scope: Scope;
@@ -38,12 +42,16 @@ export class DiskSpace implements OwedLog, LifecycleHooks {
   private latest = UNKNOWN;
   /** The monotonic time of `latest`; Infinity during a search. */
   private searchedMs = -Infinity;
+  /** This process is the first master of a new replica group. */
+  private isFounding = false;
 
   constructor(private readonly core: BrokerCore) {
-    this.deleted = new DeletedMessages(core);
-    this.asMaster = new MasterRelease(core, this.deleted);
+    this.asMaster = new MasterRelease(core);
     this.asSlave = new SlaveRelease(core);
     this.scope = new Scope(core.host, 'watching the disk space');
+    const floors = new FloorSource(core, this.asMaster, (search) => this.serially(search), this.scope);
+    this.saver = new LogKeeper(core, floors, () => this.settleProgress(), this.scope);
+    this.upkeep = new KeptUpkeep(core, this.saver, this.scope);
     core.store.setOwedLog(this);
     core.metrics.add(this.metric());
     core.runtimeInfo.add((): Record<string, string> => {
@@ -64,34 +72,48 @@ export class DiskSpace implements OwedLog, LifecycleHooks {
     return this.latest.owedFrom;
   }
 
-  start(): void {
+  async start(): Promise<void> {
+    await this.upkeep.start();
     this.scope.timers.every(WATCH_MS, () => this.watch());
   }
 
-  stop(): void {
+  async beforeLead(): Promise<void> {
+    const { store } = this.core;
+    this.isFounding ||= store.log.maxOffset() <= 0 && !store.wasJavas;
+  }
+
+  lead(): void {
+    const { config, kept, queues } = this.core;
+    if (this.isFounding && config.keepFilesInNewGroup && !queues.hasBucket) kept.switch.turnOnUnlessSet();
+    this.upkeep.roleChanged();
+  }
+
+  follow(): void {
+    this.upkeep.roleChanged();
+  }
+
+  async stop(): Promise<void> {
     this.scope.end();
+    await this.upkeep.stop();
   }
 
   async releaseBelow(wantedOffset: number): Promise<NeededLog> {
-    const { offsets, metadata, store } = this.core;
+    const { store } = this.core;
     const found = await this.findOwn(wantedOffset);
     // Pending work has been looked for only below the wanted offset.
     const owedFrom = Math.min(found.owedFrom, wantedOffset || Infinity);
     const released = { owedFrom, neededFrom: Math.min(found.neededFrom, owedFrom) };
-    if (owedFrom < store.log.minOffset() + store.log.fileSize) return released;
-    try {
-      // After a crash, an older offset would be reported as a loss of messages.
-      await offsets.saveAll();
-      await metadata.flush();
-    } catch {
-      // A disk without any space must still be cleaned. The periodic save reports the error.
-    }
+    if (owedFrom >= store.log.minOffset() + store.log.fileSize) await this.saveProgress();
     return released;
   }
 
   async beforeLoss(end: number): Promise<() => void> {
-    const losses = (await this.deleted.findBelow(end).catch(this.warn)) ?? [];
-    return () => (this.core.role.isMaster ? this.deleted.note(losses) : this.deleted.noteLacking(losses));
+    const { deletedMessages, role, kept } = this.core;
+    const report = await deletedMessages.beforeLogLoss(end);
+    return () => {
+      report();
+      if (!role.isMaster && kept.switch.isUsed && this.latest.owedFrom < end) this.saver.noteLoss();
+    };
   }
 
   givenUpBelow(holdName: string): number {
@@ -104,9 +126,12 @@ export class DiskSpace implements OwedLog, LifecycleHooks {
 
   /** Who keeps the oldest file of a disk that is low on space, or more than half of its log, as an early warning. */
   private get holder(): SpaceHolder | undefined {
+    // The oldest message then keeps only itself.
+    if (this.saver.isOn) return this.isLow ? this.saver.holder : undefined;
     const { offset, holder } = this.latest.held;
     const { log } = this.core.store;
-    if (holder === undefined || !this.isLow) return undefined;
+    if (holder === undefined) return this.isLow && this.saver.hasFiles ? this.saver.holder : undefined;
+    if (!this.isLow) return undefined;
     const start = log.minOffset();
     const end = log.maxOffset();
     const isInLastFile = offset >= end - (end % log.fileSize);
@@ -136,6 +161,7 @@ export class DiskSpace implements OwedLog, LifecycleHooks {
     this.searchedMs = Infinity;
     this.latest = await this.find({
       wantedOffset,
+      logStart: Math.max(0, store.log.minOffset()),
       ...(keepsExpired && { keptFrom: Math.max(0, store.log.minOffset()) }),
     });
     this.searchedMs = host.clock.monotonicMs();
@@ -143,14 +169,34 @@ export class DiskSpace implements OwedLog, LifecycleHooks {
   }
 
   /** For the offsets, see `Requests.ReleaseLog`. Never rejects. */
-  private find(offsets: { keptFrom?: number; wantedOffset: number }): Promise<Release> {
-    const found = this.searching.then(async () => (await this.searchInRole(offsets).catch(this.warn)) ?? UNKNOWN);
-    this.searching = found;
+  private find(offsets: ReleaseQuery): Promise<Release> {
+    return this.serially(async () => (await this.searchInRole(offsets).catch(this.warn)) ?? UNKNOWN);
+  }
+
+  private serially<T>(search: () => Promise<T>): Promise<T> {
+    const found = this.searching.then(search);
+    this.searching = found.catch(() => {});
     return found;
   }
 
-  private async searchInRole(offsets: { keptFrom?: number; wantedOffset: number }): Promise<Release> {
-    const { role, config, store } = this.core;
+  /** After a crash, an older offset would be reported as a loss of messages. */
+  private async saveProgress(): Promise<void> {
+    const { offsets, metadata } = this.core;
+    try {
+      await offsets.saveAll();
+      await metadata.flush();
+    } catch {
+      // A disk without any space must still be cleaned. The periodic save reports the error.
+    }
+  }
+
+  private async settleProgress(): Promise<void> {
+    if (!this.core.role.isMaster) await this.asSlave.whenOffsetsAreCurrent(this.scope);
+    await this.saveProgress();
+  }
+
+  private async searchInRole(offsets: ReleaseQuery): Promise<Release> {
+    const { role, config, store, kept } = this.core;
     const { current, epoch, masterAddress } = role;
     if (this.scope.hasEnded || current === 'none') return UNKNOWN;
     if (current === 'slave') {
@@ -158,8 +204,11 @@ export class DiskSpace implements OwedLog, LifecycleHooks {
     }
 
     const keepsExpired = offsets.keptFrom !== undefined && config.fileReservedTime === undefined;
-    const keptFrom = Math.max(offsets.keptFrom ?? 0, keepsExpired ? 0 : store.unexpiredStart);
-    const release = await this.asMaster.run(keptFrom, offsets.wantedOffset);
+    const unexpiredFrom = Math.max(offsets.keptFrom ?? 0, keepsExpired ? 0 : store.unexpiredStart);
+    // With kept files, messages expire one by one, so a need in any file must lead to the floors.
+    const keptFrom = kept.switch.isOn ? (offsets.logStart ?? 0) : unexpiredFrom;
+    const found = await this.asMaster.run(keptFrom, offsets.wantedOffset);
+    const release = await this.asMaster.besideKeptFiles(found, offsets.logStart ?? 0);
     // The positions of lite groups end with the role.
     return role.isMaster && role.epoch === epoch ? release : UNKNOWN;
   }
@@ -180,7 +229,9 @@ export class DiskSpace implements OwedLog, LifecycleHooks {
         if (holder === undefined) return [];
         const { kind, group, topic, work } = holder;
         const labels = { holder: work || kind, consumer_group: group, topic, release: releaseCommand(config, holder) };
-        return [{ labels, value: store.log.maxOffset() - Math.max(this.latest.held.offset, store.log.minOffset()) }];
+        const inLog =
+          store.log.maxOffset() - Math.max(this.saver.isOn ? 0 : this.latest.held.offset, store.log.minOffset());
+        return [{ labels, value: Math.max(0, inLog) + this.core.kept.files.catalog.bytes }];
       },
     };
   }

@@ -20,6 +20,8 @@ function describe({ kind, group, topic, work }: SpaceHolder): string {
       return `no group has read the oldest messages of ${topic}; consume them`;
     case 'dead-letters':
       return `the dead letters of the group ${group} hold the oldest file; redrive them`;
+    case 'retention':
+      return `the reserve.time of ${topic} keeps its messages; shorten it`;
     case 'pending':
       return `pending ${work} hold the oldest file; wait for them`;
     default:

@@ -3,7 +3,6 @@ import { holdNameOf } from '../../state/state-runtime';
 import type { BrokerCore } from '../core';
 import { NeedSearch } from '../owed/need-search';
 import { DeadLetterMover, deadLetterTopics } from './dead-letter-mover';
-import type { DeletedMessages } from './deleted-messages';
 import type { Mover } from './mover';
 import { findOldestNeeds } from './oldest-needs';
 import { NOTHING_OWED, older, type Owed, type Release } from './owed';
@@ -28,11 +27,8 @@ interface Keeper {
 export class MasterRelease {
   private readonly deadLetters: DeadLetterMover;
 
-  constructor(
-    private readonly core: BrokerCore,
-    deleted: DeletedMessages,
-  ) {
-    this.deadLetters = new DeadLetterMover(core, deleted);
+  constructor(private readonly core: BrokerCore) {
+    this.deadLetters = new DeadLetterMover(core, core.deletedMessages);
   }
 
   /**
@@ -72,13 +68,49 @@ export class MasterRelease {
     return { owedFrom, neededFrom, held: oldestFixed(keepers) };
   }
 
+  /**
+   * Limits a release by what the kept files need of the log of a replica, which begins at `logStart`.
+   * @throws StoreError STORE_STOPPED; HostError; RequestRejected
+   */
+  async besideKeptFiles(release: Release, logStart: number): Promise<Release> {
+    const { kept, store, config } = this.core;
+    if (!kept.switch.isUsed) return release;
+    const { fileSize } = store.log;
+    // A slave that has not converted those log files yet must do so too.
+    const firstKept = kept.firstKeptFrom(Math.min(logStart, store.log.minOffset()));
+    const unsavedFrom = firstKept < store.log.minOffset() ? firstKept : Infinity;
+    const owedFrom = Math.min(release.owedFrom, unsavedFrom, logStart + config.deleteFileBatchMax * fileSize);
+    for (const prepare of kept.beforeDeletion) {
+      await prepare(kept.files.catalog.names(), owedFrom - (owedFrom % fileSize));
+    }
+    return { ...release, owedFrom, neededFrom: Math.min(release.neededFrom, owedFrom) };
+  }
+
+  /**
+   * For a replica that has saved the needed messages of all queues below a commit log offset.
+   * @returns the oldest other work that could not be moved out of those files
+   * @throws StoreError STORE_STOPPED; HostError
+   */
+  async moveUnkeptWork(wantedOffset: number): Promise<Owed> {
+    const { store, kept } = this.core;
+    if (wantedOffset <= store.log.minOffset()) return NOTHING_OWED;
+    const findKeepers = async (): Promise<Keeper[]> =>
+      (await this.findHolds(wantedOffset)).filter(({ owed }) => !kept.pendingWork.has(owed.holder?.work ?? ''));
+    const keepers = await this.moveBelow(wantedOffset, findKeepers);
+    return oldestFixed(keepers.map((keeper) => ({ ...keeper, mover: undefined })));
+  }
+
   /** Each round moves one kind of record out of one file. @returns what remains, without a mover if that has failed */
   private async moveBelow(wantedOffset: number, findKeepers: () => Promise<Keeper[]>): Promise<Keeper[]> {
     const { store, movers, config } = this.core;
     const { fileSize } = store.log;
-    const failed = new Set<Mover | undefined>();
+    const failed = new Set<Mover>();
+    /** A hold ends seconds after its records were moved. Meanwhile the rounds go on to the next files. */
+    const movedBelow = new Map<Mover, number>();
     for (let roundsLeft = (1 + movers.size) * config.deleteFileBatchMax; ; roundsLeft--) {
-      const keepers = (await findKeepers()).map((one) => (failed.has(one.mover) ? { ...one, mover: undefined } : one));
+      const keepers = (await findKeepers()).map((one) =>
+        one.mover && failed.has(one.mover) ? { ...one, mover: undefined } : one,
+      );
       const [next] = keepers.filter(({ mover }) => mover !== undefined).sort((a, b) => a.owed.offset - b.owed.offset);
       // Work that was given up can still name a file that is gone. Its mover then only forgets it.
       const fileEnd = Math.max(
@@ -86,8 +118,15 @@ export class MasterRelease {
         (Math.floor((next?.owed.offset ?? Infinity) / fileSize) + 1) * fileSize,
       );
       // Files are deleted whole, so what could be moved keeps no more than a fixed record in the same file does.
-      if (fileEnd > Math.min(wantedOffset, oldestFixed(keepers).offset) || roundsLeft <= 0) return keepers;
-      if ((await next?.mover?.moveBelow(fileEnd, MOVABLE_SHARE * fileSize)) !== true) failed.add(next?.mover);
+      const limit = Math.min(wantedOffset, oldestFixed(keepers).offset);
+      if (next?.mover === undefined || fileEnd > limit || roundsLeft <= 0) return keepers;
+
+      const { mover } = next;
+      const ahead = (movedBelow.get(mover) ?? 0) + fileSize;
+      const end = ahead <= limit ? Math.max(ahead, fileEnd) : fileEnd;
+      const isMoved = await mover.moveBelow(end, MOVABLE_SHARE * fileSize);
+      movedBelow.set(mover, isMoved ? Math.max(end, ahead - fileSize) : Infinity);
+      if (!isMoved && end === fileEnd) failed.add(mover);
     }
   }
 

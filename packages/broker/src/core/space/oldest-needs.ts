@@ -26,7 +26,7 @@ export async function findOldestNeeds(
   const { store } = core;
   const oldest: OldestNeeds = { unread: NOTHING_OWED, letters: NOTHING_OWED, unowedFrom: Infinity };
   // A move would pass over the earlier letters that only the archive has.
-  const movesLetters = !core.queues.hasArchive;
+  const movesLetters = !core.queues.hasBucket && !core.kept.switch.isOn && !core.kept.switch.isUsed;
   await search.forEach((queue) => {
     const { topic, queueName, queueId } = queue;
     const firstKept = keptFrom > store.log.minOffset() ? store.queueOffsetAt(queueName, queueId, keptFrom) : 0;

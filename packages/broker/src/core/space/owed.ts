@@ -10,6 +10,13 @@ export interface Owed {
   readonly holder?: SpaceHolder | undefined;
 }
 
+/** See `Requests.ReleaseLog`. */
+export interface ReleaseQuery {
+  readonly wantedOffset: number;
+  readonly keptFrom?: number;
+  readonly logStart?: number;
+}
+
 /** The result of a search of the log. */
 export interface Release extends NeededLog {
   /** Who keeps the log from being deleted, if an operator should know. */

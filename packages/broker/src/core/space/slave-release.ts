@@ -3,7 +3,7 @@ import type { Scope } from '@batonmq/host';
 import { Requests, decodeSpaceHolder } from '@batonmq/protocol';
 import { ResponseCode, decodeReply } from '@batonmq/remoting';
 import type { BrokerCore } from '../core';
-import type { Release } from './owed';
+import type { Release, ReleaseQuery } from './owed';
 
 /** The master examines every backlog, and may move records. */
 const TIMEOUT_MS = 30_000;
@@ -12,10 +12,12 @@ const OFFSETS_WAIT_MS = 5000;
 
 /** Asks the master what is owed, because only it knows the members of groups and the positions of lite groups. */
 export class SlaveRelease {
-  private offsetsCopied = (): void => {};
+  private readonly copyListeners = new Set<() => void>();
 
   constructor(private readonly core: BrokerCore) {
-    core.metadataSync.onOffsetsCopied(() => this.offsetsCopied());
+    core.metadataSync.onOffsetsCopied(() => {
+      for (const listener of this.copyListeners) listener();
+    });
   }
 
   /**
@@ -23,7 +25,7 @@ export class SlaveRelease {
    * @param scope ends the wait for the consumer offsets
    * @throws RemotingError, RequestRejected
    */
-  async run(master: string, offsets: { keptFrom?: number; wantedOffset: number }, scope: Scope): Promise<Release> {
+  async run(master: string, offsets: ReleaseQuery, scope: Scope): Promise<Release> {
     const { remoting, store, queues } = this.core;
     const response = await remoting.invoke(master, Requests.ReleaseLog.request(offsets), TIMEOUT_MS);
     if (response.code === ResponseCode.REQUEST_CODE_NOT_SUPPORTED) return this.keepWhatItHas(master);
@@ -31,7 +33,7 @@ export class SlaveRelease {
     const { owedFrom, neededFrom = owedFrom, holder } = decodeReply(Requests.ReleaseLog, response).body;
     if (Math.min(owedFrom, offsets.wantedOffset) > store.log.minOffset()) await this.whenOffsetsAreCurrent(scope);
     // An uploaded file is needed again once it has expired, which the master may notice later than this slave.
-    const followsMaster = queues.hasArchive && offsets.keptFrom !== undefined && store.fullness < Fullness.SHORT;
+    const followsMaster = queues.hasBucket && offsets.keptFrom !== undefined && store.fullness < Fullness.SHORT;
     const limit = followsMaster ? (await this.keepWhatItHas(master)).neededFrom : Infinity;
     return {
       owedFrom,
@@ -53,13 +55,15 @@ export class SlaveRelease {
    * After a failover, an offset from before the master's response would be reported as a loss of messages.
    * A copy also waits for the log, and so for the records that the master has moved. The first may be too early.
    */
-  private whenOffsetsAreCurrent(scope: Scope): Promise<void> {
+  whenOffsetsAreCurrent(scope: Scope): Promise<void> {
     const waiting = scope.child('waiting for the consumer offsets');
     let copies = 0;
-    this.offsetsCopied = () => {
+    const count = (): void => {
       copies += 1;
       if (copies === 2) waiting.end();
     };
+    this.copyListeners.add(count);
+    waiting.onEnd(() => this.copyListeners.delete(count));
     waiting.timers.after(OFFSETS_WAIT_MS, () => waiting.end());
     return new Promise((resolve) => void waiting.onEnd(() => resolve()));
   }

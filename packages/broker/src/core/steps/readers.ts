@@ -1,3 +1,4 @@
+import { Kept } from '../kept/kept';
 import { GroupStarts } from '../offsets/group-starts';
 import { BroadcastMembers } from '../owed/broadcast-members';
 import { GivenUp } from '../owed/given-up';
@@ -10,6 +11,7 @@ export interface WithReaders extends WithDerivedState {
   readonly members: BroadcastMembers;
   readonly givenUp: GivenUp;
   readonly removedQueues: RemovedQueues;
+  readonly kept: Kept;
 }
 
 export function addReaders(earlier: WithDerivedState): WithReaders {
@@ -19,5 +21,6 @@ export function addReaders(earlier: WithDerivedState): WithReaders {
     members: new BroadcastMembers(earlier),
     givenUp: new GivenUp(earlier),
     removedQueues: new RemovedQueues(earlier),
+    kept: new Kept(earlier),
   };
 }

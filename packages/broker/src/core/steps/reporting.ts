@@ -1,5 +1,6 @@
 import { brokerAddresses } from '@batonmq/config';
 import { NameServerRegistration } from '../registration/name-server-registration';
+import { DeletedMessages } from '../space/deleted-messages';
 import { Symptoms } from '../symptoms/symptoms';
 import type { WithReaders } from './readers';
 
@@ -8,6 +9,7 @@ export interface WithReporting extends WithReaders {
   readonly registration: NameServerRegistration;
   /** Failing sends and waiting work, for `doctor` and the alerts. */
   readonly symptoms: Symptoms;
+  readonly deletedMessages: DeletedMessages;
 }
 
 export function addReporting(earlier: WithReaders): WithReporting {
@@ -36,5 +38,5 @@ export function addReporting(earlier: WithReaders): WithReporting {
     else registration.registerNow();
   });
 
-  return { ...earlier, registration, symptoms: new Symptoms(earlier) };
+  return { ...earlier, registration, symptoms: new Symptoms(earlier), deletedMessages: new DeletedMessages(earlier) };
 }

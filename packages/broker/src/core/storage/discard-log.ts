@@ -14,6 +14,8 @@ interface StoreToDiscard {
   readonly heldFrom: number;
   /** `fileReservedTime`. */
   readonly reservedHours: number;
+  /** See `keptDirectoryOf`. */
+  readonly keptDirectory: string;
   /** A Java broker has used the store since any marker. */
   readonly wasJavas: boolean;
 }
@@ -33,6 +35,7 @@ const DERIVED = [
   'checkpoint',
   'manifest.json',
   'inherited.json',
+  'kept.json',
   'queue-ends.json',
   'unsynced',
   'timerlog',
@@ -76,6 +79,7 @@ export async function discardLogIfDue(host: DiscardHost, paths: StorePaths, stor
     ...paths.commitLogs,
     ...derived,
     paths.compaction,
+    store.keptDirectory,
     paths.config,
     parentDirectory(paths.epochFile),
     paths.root,
@@ -87,18 +91,19 @@ export async function discardLogIfDue(host: DiscardHost, paths: StorePaths, stor
 
 /**
  * The master may have lost its files, or deleted them early on a full disk. So this replica deletes only what its own
- * retention would, and sets aside the other log files and the compacted queues. The store's cleaner bounds the backups.
+ * retention would, and sets aside the other log files, the kept files and the compacted queues. The store's cleaner
+ * bounds the backups.
  */
 async function backUp({ files, clock, log }: DiscardHost, paths: StorePaths, store: StoreToDiscard): Promise<void> {
   const nowMs = Math.floor(clock.wallMs());
   const isNeeded = (directory: string, name: string): boolean => {
-    if (directory === paths.compaction) return name !== DISCARDED && name !== 'lost+found';
+    if (!paths.commitLogs.includes(directory)) return name !== DISCARDED && name !== 'lost+found';
     const path = `${directory}/${name}`;
     const stat = LOG_FILE.test(path) ? files.stat(path) : undefined;
     if (stat === undefined) return false;
     return Number(name) + stat.bytes > store.heldFrom || stat.modifiedMs > nowMs - store.reservedHours * HOUR_MS;
   };
-  for (const directory of [...paths.commitLogs, paths.compaction]) {
+  for (const directory of [...paths.commitLogs, paths.compaction, store.keptDirectory]) {
     const names = files.list(directory).filter((name) => isNeeded(directory, name));
     const path = `${directory}/${DISCARDED}/${nowMs}`;
     if (names.length > 0) {

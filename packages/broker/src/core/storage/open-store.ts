@@ -1,4 +1,4 @@
-import { requireKnownFormat, reservedHoursOf } from '@batonmq/broker-store/internals';
+import { keptDirectoryOf, requireKnownFormat, reservedHoursOf } from '@batonmq/broker-store/internals';
 import { storePaths } from '@batonmq/config';
 import { HostError, codeOf, textOf } from '@batonmq/host';
 import { parentDirectory } from '@batonmq/host/internals';
@@ -34,6 +34,7 @@ export async function openStore(core: WithDerivedState, expiredLog: ExpiredLog |
     isExpired: expiredLog !== undefined,
     heldFrom: expiredLog?.heldFrom ?? 0,
     reservedHours: reservedHoursOf(config),
+    keptDirectory: keptDirectoryOf(store.options),
     wasJavas: store.wasJavas,
   });
   store.validate();

@@ -27,20 +27,20 @@ export interface ExpiredUnreadDeps {
   readonly host: Pick<Host, 'clock' | 'timers'>;
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly offsets: ConsumerOffsets;
-  readonly queues: Pick<Queues, 'minLogOffset' | 'minOffsetInQueue'>;
+  readonly queues: Pick<Queues, 'expiryMark' | 'minOffsetInQueue'>;
   readonly topics: Pick<TopicTable, 'get'>;
   readonly lag: Pick<ConsumerLag, 'of'>;
 }
 
 /**
  * Remembers the messages that retention has deleted before a group read them, until the broker stops. The offsets show
- * such a loss only until a consumer moves past it, so they are visited whenever the start of the log has moved.
+ * such a loss only until a consumer moves past it, so they are visited whenever the starts of queues have moved.
  */
 export class ExpiredUnread {
   /** By `topic@group`. */
   private readonly losses = new LRUCache<string, Loss>({ maxSize: MAX_PAIRS, sizeCalculation: () => 1 });
-  /** The start of the log when the last visit began. */
-  private visitedStart = 0;
+  /** `Queues.expiryMark` when the last visit began. */
+  private visitedMark = 0;
   private cancelStep: Cancel | undefined;
 
   constructor(private readonly deps: ExpiredUnreadDeps) {
@@ -50,8 +50,8 @@ export class ExpiredUnread {
   /** Begins a visit if messages have expired since the last one. Only the master's offsets are current. */
   check(): void {
     const { role, queues, host } = this.deps;
-    if (!role.isMaster || this.cancelStep !== undefined || queues.minLogOffset <= this.visitedStart) return;
-    this.visitedStart = queues.minLogOffset;
+    if (!role.isMaster || this.cancelStep !== undefined || queues.expiryMark <= this.visitedMark) return;
+    this.visitedMark = queues.expiryMark;
     const visit = this.visitQueues();
     this.cancelStep = host.timers.after(0, () => this.step(visit));
   }

@@ -13,6 +13,9 @@ interface Attribute {
 
 type Attributes = Readonly<Record<string, string>>;
 
+/** @returns why a change is refused; undefined if it is not */
+type Check = (present: Attributes | undefined, wanted: Attributes) => string | undefined;
+
 /**
  * Validates topic attributes (broker.md 3.1). Unsupported ones are rejected, but kept if they come from a Java master
  * or an existing file.
@@ -32,6 +35,8 @@ export class TopicAttributes {
     ],
   ]);
 
+  private readonly checks: Check[] = [];
+
   /** Registers a supported value. */
   allow(name: string, value: string): void {
     const attribute = this.known.get(name);
@@ -41,6 +46,11 @@ export class TopicAttributes {
   /** Registers a further attribute, which can be changed at any time. */
   define(name: string, values: AttributeRule): void {
     this.known.set(name, { values, fallback: '', isFixed: false });
+  }
+
+  /** Registers a rule about a topic's attributes as a whole. */
+  check(objectionTo: Check): void {
+    this.checks.push(objectionTo);
   }
 
   /**
@@ -66,6 +76,10 @@ export class TopicAttributes {
     }
     if (wanted['queue.type'] === 'BatchCQ' && wanted['cleanup.policy'] === 'COMPACTION') {
       throw rejected('queue.type=BatchCQ and cleanup.policy=COMPACTION exclude each other');
+    }
+    for (const objectionTo of this.checks) {
+      const objection = objectionTo(present, wanted);
+      if (objection !== undefined) throw rejected(objection);
     }
     return wanted;
   }

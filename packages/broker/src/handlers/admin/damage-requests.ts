@@ -5,7 +5,10 @@ import type { BrokerCore } from '../../core/core';
 /** Each range takes a search of every queue. */
 const MAX_LISTED_RANGES = 16;
 
-/** Lists and gives up the damage in this broker's commit log and compacted queues (docs/decisions/0034-damage.md). */
+/**
+ * Lists and gives up the damage in this broker's commit log, compacted queues and kept files
+ * (docs/decisions/0034-damage.md).
+ */
 export function routeDamageRequests(router: RequestRouter, core: Pick<BrokerCore, 'store' | 'damagedQueues'>): void {
   const { damage } = core.store;
   router.handle(Requests.GetDamage, ({ reply }) => {
@@ -18,7 +21,10 @@ export function routeDamageRequests(router: RequestRouter, core: Pick<BrokerCore
     if (offset === undefined) {
       const queue = core.damagedQueues.list().find((one) => one.topic === topic && one.queueId === queueId);
       if (queue === undefined) {
-        throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `${topic}:${queueId} is not a damaged compacted queue`);
+        throw new RequestRejected(
+          ResponseCode.SYSTEM_ERROR,
+          `${topic}:${queueId} is not a damaged compacted queue or kept file`,
+        );
       }
       await queue.giveUp();
       return { code: ResponseCode.SUCCESS };

@@ -13,9 +13,20 @@ export function routeMissingFilesRequest(core: BrokerCore): void {
   core.requests.handle(
     Requests.GetMissingFiles,
     core.loadWaits.reporting(async ({ header, reply }) =>
-      reply({}, await examine(core, header.logStart, header.withUnread)),
+      reply({}, withKeptFiles(core, await examine(core, header.logStart, header.withUnread))),
     ),
   );
+}
+
+/** Nobody asks about a replica that has all kept messages. */
+function withKeptFiles({ kept, store }: BrokerCore, missing: MissingFiles): MissingFiles {
+  const count = kept.files.catalog.segments.filter(({ end }) => end <= store.log.minOffset()).length;
+  if (count === 0) return missing;
+  return {
+    unexpiredFiles: missing.unexpiredFiles + count,
+    neededFiles: missing.neededFiles + count,
+    messages: ['messages in kept files', ...missing.messages],
+  };
 }
 
 async function examine(core: BrokerCore, logStart: number, withUnread: boolean): Promise<MissingFiles> {
@@ -36,7 +47,7 @@ async function examine(core: BrokerCore, logStart: number, withUnread: boolean):
   const filesFrom = (offset: number): number =>
     Math.ceil((logStart - Math.max(offset, log.minOffset())) / log.fileSize);
   // Every replica serves consumers from the archive, but delivers pending messages only from its own log.
-  const readFrom = queues.hasArchive ? logStart : unexpiredFrom;
+  const readFrom = queues.hasBucket ? logStart : unexpiredFrom;
   return {
     unexpiredFiles: filesFrom(Math.min(unexpiredFrom, owedFrom)),
     neededFiles: filesFrom(Math.min(readFrom, owedFrom, heldFrom)),

@@ -45,6 +45,7 @@ async function examine(core: BrokerCore, readersElsewhere: readonly TopicReader[
     unsubscribedBacklogs: listed(sorted('unsubscribedBacklogs')),
     unowedBacklogs: listed(sorted('unowedBacklogs')),
     compactedTopics: listed(topicsOf('compactedTopics')),
+    retainedTopics: listed(topicsOf('retainedTopics')),
     topicsWithoutReaders: listed(topicsOf('topicsWithoutReaders')),
   };
   return { ...shown, pending, discardedTransactions: sorted('discardedTransactions')[0]?.count ?? 0, omitted };
@@ -71,7 +72,9 @@ async function findOwed(
   try {
     const lists = await countNeeds(core, await NeedSearch.begin(core, readersElsewhere));
     const holds = await store.retention.findBelow(Infinity);
-    const pending = holds.filter((hold) => hold.isForDelivery).map(({ name }) => name);
+    const held = holds.filter((hold) => hold.isForDelivery).map(({ name }) => name);
+    const queued = [...core.kept.pendingWork].filter(([, findPending]) => [...findPending()].length > 0);
+    const pending = [...new Set([...held, ...queued.map(([name]) => name)])];
     if (hasArrivals || store.dispatchedOffset() < store.log.maxOffset()) pending.push('records that were just written');
     return { lists, pending };
   } finally {
@@ -83,6 +86,7 @@ async function countNeeds(core: BrokerCore, search: NeedSearch): Promise<Lists> 
   const subscriptions = new Backlogs(core);
   const listOf = ({ kind, group, isOwed }: Need, topic: string): ListName => {
     if (kind === 'discarded') return 'discardedTransactions';
+    if (kind === 'retention') return 'retainedTopics';
     if (kind === 'values') return 'compactedTopics';
     if (!isOwed) return 'unowedBacklogs';
     if (kind === 'dead-letters') return 'deadLetters';

@@ -3,7 +3,8 @@ import { yieldToEventLoop } from '@batonmq/host/internals';
 import type { StoredMessage } from '@batonmq/message';
 import { RequestRejected, ResponseCode, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
-import { readQueue } from '../../state/log-reader';
+
+const READ_LETTERS = 64;
 
 /** Some letters of a dead-letter queue. */
 interface Letters {
@@ -16,11 +17,11 @@ interface Letters {
  * Stores a copy of each letter, in their order, and waits for all copies. It stops at one that is rejected at once, so
  * that later letters do not overtake it.
  * @param copy gets a letter and its index in `queueOffsets`
- * @returns the first failure, which is QUERY_NOT_FOUND for a letter that is not in the log
+ * @returns the first failure, which is QUERY_NOT_FOUND for a letter that is neither in the log nor kept
  * @throws RequestRejected if the role or the topic changes meanwhile; what `copy` throws
  */
 export async function copyLetters(
-  { store, topics, role, host }: Pick<BrokerCore, 'store' | 'topics' | 'role' | 'host'>,
+  { queues, topics, role, host }: Pick<BrokerCore, 'queues' | 'topics' | 'role' | 'host'>,
   { topic, queueId, queueOffsets }: Letters,
   copy: (letter: StoredMessage, index: number) => Promise<Response>,
 ): Promise<Response> {
@@ -39,7 +40,7 @@ export async function copyLetters(
   const responses: Promise<Response>[] = [];
   while (responses.length < queueOffsets.length) {
     const first = queueOffsets[responses.length] as number;
-    const { records } = await store.reads.complete(() => readQueue(store, topic, queueId, first));
+    const { records } = await queues.complete(() => queues.readRecords(topic, queueId, first, READ_LETTERS));
     if (records[0]?.queueOffset !== first) {
       await Promise.all(responses);
       checkUnchanged();

@@ -1,6 +1,6 @@
-import { MailSearch, Pencil } from 'lucide-react';
+import { Hourglass, MailSearch, Pencil } from 'lucide-react';
 import { Link } from 'wouter';
-import { act, useApi, type OutputOf } from '../../api';
+import { act, useApi, useSession, type OutputOf } from '../../api';
 import { Action, DeleteAction } from '../../components/action';
 import { Chart } from '../../components/chart';
 import { Badge, Card, Page, Values } from '../../components/page';
@@ -12,6 +12,8 @@ import { t } from '../../i18n';
 import { links } from '../../links';
 import { RelatedFindings } from '../overview/findings';
 import { SendAction } from '../messages/send-action';
+import { RetentionForm } from '../retention/retention-form';
+import { TopicRetention } from '../retention/topic-retention';
 import { EditTopicForm, permissionOf } from './topic-forms';
 
 type Topic = OutputOf<'topic'>;
@@ -19,8 +21,14 @@ type Topic = OutputOf<'topic'>;
 const delayedText = ({ delayed, configs, unreachable }: Topic): string =>
   formatCount(configs[0] && delayed.count, !delayed.isComplete || unreachable.length > 0);
 
+function reserveHoursIn({ attributes }: Topic['configs'][number]): number | undefined {
+  const hours = Number(attributes?.['reserve.time']);
+  return hours > 0 ? hours : undefined;
+}
+
 export function TopicPage({ name }: { name: string }) {
   const query = useApi('topic', { name });
+  const seesCluster = useSession().data?.scope === 'cluster';
   return (
     <Page
       title={name}
@@ -44,6 +52,7 @@ export function TopicPage({ name }: { name: string }) {
             <Charts {...topic} />
             <Consumers {...topic} />
             <Queues {...topic} />
+            {seesCluster && <TopicRetention name={name} />}
             <Settings {...topic} />
           </>
         )}
@@ -65,6 +74,9 @@ function Actions({ name, topic }: { name: string; topic: Topic }) {
           <SendAction topic={name} />
           <Action label={t('Edit')} title={t('Edit {name}', { name })} icon={Pencil}>
             <EditTopicForm name={name} config={config} />
+          </Action>
+          <Action label={t('Retention')} title={t('Retention of {name}', { name })} icon={Hourglass}>
+            <RetentionForm name={name} presentHours={reserveHoursIn(config)} />
           </Action>
           <DeleteAction
             name={name}
@@ -157,6 +169,7 @@ function Settings({ configs }: Topic) {
           { header: t('Write queues'), cell: ({ writeQueueNums }) => writeQueueNums, className: 'number' },
           { header: t('Read queues'), cell: ({ readQueueNums }) => readQueueNums, className: 'number' },
           { header: t('Permission'), cell: ({ perm }) => permissionOf(perm) },
+          { header: 'reserve.time', cell: (config) => formatNumber(reserveHoursIn(config)), className: 'number' },
         ]}
       />
     </Card>

@@ -10,6 +10,7 @@ import { formatBytes, formatDuration, formatNumber, formatRate, formatTime } fro
 import { t } from '../../i18n';
 import { links, useUrlState } from '../../links';
 import { RelatedFindings } from '../overview/findings';
+import { DiskUsage } from '../retention/disk-usage';
 import { releaseText } from './release-text';
 import { RoleBadge } from './role-badge';
 import { StateBadge } from './state-badge';
@@ -44,6 +45,7 @@ function BrokerAt({ address }: { address: string }) {
                 <HelpLink section="a-replica-does-not-rejoin" />
               </Notice>
             )}
+            {replica.state === 'up' && <DiskUsage address={address} />}
             {group.masterEpoch !== undefined && <Past brokerName={group.brokerName} address={address} />}
             {replica.state === 'up' && <Configuration address={address} />}
           </>

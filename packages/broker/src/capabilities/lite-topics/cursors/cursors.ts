@@ -13,7 +13,9 @@ interface Stored extends Omit<Cursor, 'leases' | 'countdown'> {
   readonly startedMs?: number | undefined;
   /** Offset, failures, index in STATES, and the end of the invisible time in ms after `changedMs`. */
   readonly leases: readonly (readonly [number, number, number, number])[];
-  /** The log offset of the lite topic's newest message at the time; -1 if it had none. */
+  /**
+   * The log offset of the lite topic's newest message at the time, or a later one if that was kept; -1 if it had none.
+   */
   readonly anchor: number;
 }
 
@@ -34,7 +36,7 @@ export class Cursors {
 
   /** @param inheritedEnd the end of the log that earlier masters wrote */
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'offsets'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'queues' | 'offsets'>,
     private readonly catalog: Catalog,
     private readonly records: GroupRecords,
     private readonly inheritedEnd: number,
@@ -44,7 +46,7 @@ export class Cursors {
 
   /** @throws HostError */
   get(group: BoundGroup, liteTopic: string): Position {
-    const { store, offsets } = this.core;
+    const { queues, offsets } = this.core;
     const { queue, first, end } = this.catalog.bounds(group.parent, liteTopic);
     const record = this.records.get<Stored>(group, liteTopic);
     if (!Array.isArray(record?.value.leases)) {
@@ -58,7 +60,7 @@ export class Cursors {
     const { next, popTime, attemptId, changedMs, owner, anchor } = stored;
     const startedMs = record.logEnd > this.inheritedEnd ? stored.startedMs : undefined;
     const countdown = startedMs === undefined ? new Countdown(this.leadsSinceMs) : Countdown.startedAt(startedMs);
-    const isCurrent = first < end && anchor >= store.logOffsetOf(queue, 0, first);
+    const isCurrent = first < end && anchor >= queues.logOffsetNear(queue, 0, first);
     const leases = stored.leases.map(([offset, failures, state, ms]): Lease => {
       return {
         offset,
@@ -92,5 +94,15 @@ export class Cursors {
         first < end ? Math.min(this.core.store.logOffsetOf(queue, 0, end - 1), this.core.store.dispatchedOffset()) : -1,
     };
     this.records.set(group, liteTopic, stored);
+  }
+
+  /**
+   * Writes a cursor again if its record precedes a commit log offset. Kept files have only messages, and a group
+   * without its cursor would start at the first of them.
+   * @throws NotCached; RequestRejected SYSTEM_BUSY
+   */
+  moveBeyond(group: BoundGroup, liteTopic: string, logOffset: number): void {
+    if ((this.records.get(group, liteTopic)?.logEnd ?? Infinity) > logOffset) return;
+    this.set(group, liteTopic, this.get(group, liteTopic).cursor);
   }
 }

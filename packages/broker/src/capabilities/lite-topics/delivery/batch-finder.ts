@@ -1,4 +1,4 @@
-import { NotCached } from '@batonmq/broker-store/internals';
+import { NotCached, NotLoaded } from '@batonmq/broker-store/internals';
 import { errorFields } from '@batonmq/host';
 import { decodeMessage, lmqOffsetOf } from '@batonmq/message';
 import type { BrokerCore } from '../../../core/core';
@@ -141,6 +141,14 @@ export class BatchFinder {
       return this.core.store.reads.attempt(read);
     } catch (error) {
       if (error instanceof NotCached) throw error;
+      if (error instanceof NotLoaded) {
+        // The other lite topics go on meanwhile. A damaged kept file reports itself.
+        error.loaded.then(
+          () => session.hasten(liteTopic),
+          () => {},
+        );
+        return void session.block(liteTopic, RETRY_MS);
+      }
       this.core.host.log.warn(
         { group: session.group.name, liteTopic, ...errorFields(error) },
         'failed to read a lite topic; retrying',

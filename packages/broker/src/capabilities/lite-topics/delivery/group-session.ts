@@ -214,6 +214,11 @@ export class GroupSession {
     }
   }
 
+  /** Ends the wait of `block` now, if there still is one. */
+  hasten(liteTopic: string): void {
+    if (this.blocked.has(liteTopic)) this.recheck(liteTopic);
+  }
+
   /** The blocked lite topics whose batches went to the pop with this id. */
   blockedBy(attemptId: string | undefined): string[] {
     return attemptId === undefined ? [] : [...(this.byAttempt.get(attemptId) ?? [])];

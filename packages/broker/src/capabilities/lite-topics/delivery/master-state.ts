@@ -37,7 +37,10 @@ export class MasterState {
   private readonly backlogs: Pool;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'groups' | 'offsets' | 'acks' | 'limits'>,
+    private readonly core: Pick<
+      BrokerCore,
+      'host' | 'store' | 'queues' | 'topics' | 'groups' | 'offsets' | 'acks' | 'limits'
+    >,
     private readonly settings: LiteSettings,
     readonly catalog: Catalog,
     deletions: DeletionLog,

@@ -15,6 +15,7 @@ it('saves a position only for queues with messages, from which the next master f
   const queues: Record<number, string[]> = { 0: ['a', 'b', 'c'], 7: ['d', 'e'] };
   const core = {
     host: { clock: { monotonicMs: () => 0 } },
+    queues: { hasKeptFiles: false },
     topics: { get: () => ({ readQueueNums: 1000 }), deletedAt() {} },
     store: {
       reads,
@@ -60,6 +61,7 @@ describe('with 1,000 lite topics and memory for about 100 per user', () => {
         timers,
         limits: { bytesOf: () => 4 * 117_700, reached() {} },
       },
+      queues: { hasKeptFiles: false },
       topics: { get: () => ({ readQueueNums: 1 }), deletedAt() {} },
       store: {
         reads,

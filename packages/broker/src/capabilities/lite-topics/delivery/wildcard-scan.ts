@@ -1,5 +1,5 @@
 import { ChurnMap, copyString } from '@batonmq/host/internals';
-import { PROPERTY, decodeMessages } from '@batonmq/message';
+import { PROPERTY, decodeMessages, liteQueueName } from '@batonmq/message';
 import { Pool, type Payer, type Reservation } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../../core/core';
 import { MAX_LMQ_NAME, type GroupRecords } from '../cursors/group-records';
@@ -29,6 +29,15 @@ interface Open {
   readonly reservation: Reservation;
 }
 
+/** A visit of all lite topics, for those with kept messages. */
+interface Listing {
+  readonly lmqs: Iterator<{ readonly name: string }>;
+  next: IteratorResult<{ readonly name: string }>;
+  /** Where the parent's queues began when it did, and one of them whose position lay before that. */
+  readonly starts: readonly number[];
+  readonly queueId: number;
+}
+
 /** The client whose request advances the scan. */
 interface Consumer {
   readonly payer: Payer;
@@ -47,11 +56,12 @@ export class WildcardScan {
   private saved: string;
   private savedMs = -Infinity;
   private nextQueue = 0;
+  private listing: Listing | undefined;
   private readonly open = new ChurnMap<string, Open>();
 
   /** @throws HostError */
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'queues' | 'topics'>,
     private readonly records: GroupRecords,
     private readonly group: BoundGroup,
     private readonly backlogs: Pool,
@@ -69,12 +79,14 @@ export class WildcardScan {
    * @throws NotCached, after which the same queue is next
    */
   advance(consumer: Consumer): string[] | undefined {
-    // Lite topics expire with the local log, so the scan does not read the archive.
     const { store, topics } = this.core;
     const { parent } = this.group;
     const { readQueueNums = 0, writeQueueNums = 0 } = topics.get(parent) ?? {};
     const length = Math.max(readQueueNums, writeQueueNums, this.width);
     this.width = length;
+
+    const kept = this.advanceKept(consumer);
+    if (kept !== undefined) return kept.length === 0 && this.isPaused ? undefined : kept;
 
     const openBefore = this.open.size;
     for (let tried = 0; tried < length && this.open.size < MAX_OPEN; tried++) {
@@ -114,6 +126,47 @@ export class WildcardScan {
       return undefined;
     }
     return undefined;
+  }
+
+  /**
+   * Kept files have the messages of lite topics, but not the parent's queues. So a scan whose position has left the log
+   * first lists the lite topics. Its position stays until they are finished, so that the next master does the same.
+   * @returns undefined if that is not needed
+   */
+  private advanceKept(consumer: Consumer): string[] | undefined {
+    const { store, queues } = this.core;
+    const { parent } = this.group;
+    const prefix = liteQueueName(parent, '');
+    if (this.listing === undefined) {
+      if (!queues.hasKeptFiles) return undefined;
+      const starts = Array.from({ length: this.width }, (_, queueId) => store.minOffsetInQueue(parent, queueId));
+      const queueId = starts.findIndex((start, id) => start > (this.offsets[id] ?? 0));
+      if (queueId < 0) return undefined;
+      const lmqs = store.lmqs.list(prefix)[Symbol.iterator]();
+      this.listing = { lmqs, next: lmqs.next(), starts, queueId };
+    }
+
+    const { listing } = this;
+    const names: string[] = [];
+    for (let count = 0; listing.next.done !== true && count < READ_COUNT; count++) {
+      const queue = listing.next.value.name;
+      const name = queue.slice(prefix.length);
+      if (queues.hasKept(queue, 0) && !this.open.has(name)) {
+        const from = this.offsets[listing.queueId] ?? 0;
+        this.isPaused = this.open.size >= MAX_OPEN || !this.tryOpen(name, listing.queueId, from, consumer);
+        if (this.isPaused) return names;
+        names.push(name);
+      }
+      listing.next = listing.lmqs.next();
+    }
+
+    this.isPaused = false;
+    if (listing.next.done !== true) return names;
+    for (const [queueId, start] of listing.starts.entries()) {
+      this.offsets[queueId] = Math.max(start, this.offsets[queueId] ?? 0);
+    }
+    this.listing = undefined;
+    return names;
   }
 
   private tryOpen(liteTopic: string, queueId: number, from: number, { payer }: Consumer): boolean {

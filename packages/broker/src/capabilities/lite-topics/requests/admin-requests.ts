@@ -89,7 +89,7 @@ function routeTopicRequests(service: LiteService): void {
     const topicOffset = {
       minOffset: first,
       maxOffset: end,
-      lastUpdateTimestamp: first < end ? store.timeAt(queue, 0, end - 1) : 0,
+      lastUpdateTimestamp: first < end ? core.queues.latestTimeAt(queue, 0, end - 1) : 0,
     };
     const shardingToBroker = route === undefined || queueOfHash(route, liteTopic)?.brokerName === settings.brokerName;
     return reply({}, { parentTopic, liteTopic, subscriber, topicOffset, shardingToBroker });
@@ -151,7 +151,7 @@ function routeGroupRequests(service: LiteService): void {
         const { queue, first, end, cursor } = state.cursors.get(group, liteTopic);
         const consumerOffset = committedOf(cursor);
         const timeAt = (offset: number): number =>
-          offset >= first && offset < end ? store.timeAt(queue, 0, offset) : -1;
+          offset >= first && offset < end ? core.queues.latestTimeAt(queue, 0, offset) : -1;
         return reply(
           {},
           {

@@ -15,9 +15,21 @@ export class ReadRequests {
   readonly pull = (incoming: Incoming<typeof Requests.PullMessage>) =>
     this.service.core.loadWaits.readThrough(incoming, () => this.read(incoming));
 
-  readonly searchOffset = (incoming: Incoming<typeof Requests.SearchOffsetByTimestamp>) => {
-    const { loadWaits, store } = this.service.core;
-    return loadWaits.readThrough(incoming, () => store.reads.attempt(() => this.search(incoming)));
+  readonly searchOffset = async ({
+    header,
+    request,
+    peer,
+    reply,
+  }: Incoming<typeof Requests.SearchOffsetByTimestamp>) => {
+    const { core, catalog } = this.service;
+    const boundary = header.boundaryType?.toUpperCase() === 'UPPER' ? 'UPPER' : 'LOWER';
+    const offset = await core.budgets.holding(request, async () => {
+      const { queue, first } = await core.store.reads.complete(() =>
+        catalog.bounds(header.topic, header.liteTopic ?? ''),
+      );
+      return Math.max(first, await core.queues.offsetByTime(queue, 0, header.timestamp, boundary, peer.user));
+    });
+    return reply({ offset });
   };
 
   private read({ header, request, peer, reply }: Incoming<typeof Requests.PullMessage>): Response {
@@ -42,12 +54,5 @@ export class ReadRequests {
     if (count === 0) return { ...at(nextBeginOffset), code: ResponseCode.PULL_RETRY_IMMEDIATELY, remark: status };
     core.consumeHooks.delivering('lite', { topic, consumerGroup: header.consumerGroup }, request, peer, chunks);
     return { ...at(nextBeginOffset), remark: status, body: chunks };
-  }
-
-  private search({ header, reply }: Incoming<typeof Requests.SearchOffsetByTimestamp>): Response {
-    const { core, catalog } = this.service;
-    const { queue, first } = catalog.bounds(header.topic, header.liteTopic ?? '');
-    const boundary = header.boundaryType?.toUpperCase() === 'UPPER' ? 'UPPER' : 'LOWER';
-    return reply({ offset: Math.max(first, core.store.offsetByTime(queue, 0, header.timestamp, boundary)) });
   }
 }

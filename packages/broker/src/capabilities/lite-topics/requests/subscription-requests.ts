@@ -35,6 +35,9 @@ const illegal = (remark: string): RequestRejected => new RequestRejected(Respons
 
 /** LITE_SUBSCRIPTION_CTL (news-5.5.md 3.3). A takeover or a moved offset survives a failover once it is confirmed. */
 export class SubscriptionRequests {
+  /** The results of `searchKept` for the change in progress, by LMQ. */
+  private readonly keptOffsets = new WeakMap<LiteOffsetOption, ReadonlyMap<string, number>>();
+
   constructor(private readonly service: LiteService) {}
 
   /** Entries before a failing one stay in force. */
@@ -99,6 +102,8 @@ export class SubscriptionRequests {
         if (at > 0) await yieldToEventLoop(this.service.core.host.timers);
         requireMember();
         const part = names.slice(at, at + NAMES_PER_TICK);
+        const searched = this.searchKept(topic, part, change.offsetOption);
+        if (searched !== undefined) await searched.then(requireMember);
         const loaded = this.loadPositions(subscriber, part, change);
         if (loaded !== undefined) await loaded.then(requireMember);
         await work(part);
@@ -120,6 +125,23 @@ export class SubscriptionRequests {
     for (const name of client.liteTopics) if (!wanted.has(name)) session.unsubscribe(client, name);
     await inParts(this.reserveRestored(subscriber, names), (part) => this.restore(subscriber, part));
     client.isComplete = true;
+  }
+
+  /** Finds the offsets of a time in the lite topics that begin in kept files, for `offsetFor`. */
+  private searchKept(
+    parent: string,
+    names: readonly string[],
+    option?: LiteOffsetOption,
+  ): Promise<unknown> | undefined {
+    if (option?.type !== 'TIMESTAMP') return undefined;
+    const { queues } = this.service.core;
+    const kept = names.map((name) => liteQueueName(parent, name)).filter((queue) => queues.hasKept(queue, 0));
+    if (kept.length === 0) return undefined;
+    const found = new Map<string, number>();
+    this.keptOffsets.set(option, found);
+    return Promise.all(
+      kept.map(async (queue) => found.set(queue, await queues.firstStoredSince(queue, 0, option.value))),
+    );
   }
 
   /**
@@ -253,7 +275,8 @@ export class SubscriptionRequests {
   }
 
   /** @returns undefined to continue at the committed offset */
-  private offsetFor({ type, value }: LiteOffsetOption, { queue, first, end, cursor }: Position): number | undefined {
+  private offsetFor(option: LiteOffsetOption, { queue, first, end, cursor }: Position): number | undefined {
+    const { type, value } = option;
     const within = (offset: number): number => Math.max(first, Math.min(Math.floor(offset), end));
     switch (type) {
       case 'POLICY':
@@ -263,7 +286,9 @@ export class SubscriptionRequests {
       case 'TAIL_N':
         return within(committedOf(cursor) - Math.max(0, value));
       case 'TIMESTAMP':
-        return within(this.service.core.store.offsetByTime(queue, 0, value, 'LOWER'));
+        return within(
+          this.keptOffsets.get(option)?.get(queue) ?? this.service.core.store.offsetByTime(queue, 0, value, 'LOWER'),
+        );
     }
   }
 }

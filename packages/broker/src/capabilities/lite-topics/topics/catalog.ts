@@ -24,7 +24,7 @@ export class Catalog {
   /** Every topic that has had the type LITE since the start. */
   private readonly candidates = new Set<string>();
 
-  constructor(private readonly core: Pick<BrokerCore, 'store' | 'topics' | 'groups'>) {
+  constructor(private readonly core: Pick<BrokerCore, 'store' | 'queues' | 'topics' | 'groups'>) {
     const { topics, groups } = core;
     topics.attributes.allow('message.type', 'LITE');
     topics.attributes.define('lite.topic.expiration', { min: -1, max: MAX_EXPIRATION_MINUTES });
@@ -76,10 +76,10 @@ export class Catalog {
 
   /** Excludes messages from before the parent was last deleted, which are removed in the background. */
   bounds(parent: string, liteTopic: string): Bounds {
-    const { store, topics } = this.core;
+    const { store, queues, topics } = this.core;
     const queue = liteQueueName(parent, liteTopic);
     const end = store.maxOffsetInQueue(queue, 0);
-    const first = end === 0 ? 0 : store.queueOffsetAt(queue, 0, topics.deletedAt(parent) ?? 0);
+    const first = end === 0 ? 0 : queues.queueOffsetAt(queue, 0, topics.deletedAt(parent) ?? 0);
     return { queue, first, end };
   }
 

@@ -30,7 +30,7 @@ export class Expiry {
   readonly expiredUnread = new Map<string, number>();
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'store' | 'topics'>,
+    private readonly core: Pick<BrokerCore, 'store' | 'queues' | 'topics'>,
     private readonly settings: LiteSettings,
     private readonly catalog: Catalog,
     private readonly deletions: DeletionLog,
@@ -104,7 +104,7 @@ export class Expiry {
   }
 
   private isObsolete(state: MasterState, { name, maxOffset, lastStoreTimestamp }: LmqInfo, nowMs: number): boolean {
-    const { store, topics } = this.core;
+    const { store, queues, topics } = this.core;
     const { catalog } = this;
     const ageMs = nowMs - lastStoreTimestamp;
     const isOld = ageMs >= this.settings.minLiteTTl;
@@ -121,7 +121,7 @@ export class Expiry {
     if (deletedAt !== undefined && store.logOffsetOf(name, 0, maxOffset - 1) < deletedAt) return true;
     if (!isOld) return false;
     const minutes = catalog.expirationMinutes(parsed.parent);
-    return (minutes > 0 && ageMs > minutes * 60_000) || store.minOffsetInQueue(name, 0) >= maxOffset;
+    return (minutes > 0 && ageMs > minutes * 60_000) || queues.firstLocal(name, 0) >= maxOffset;
   }
 
   private groupsByParent(): Map<string, BoundGroup[]> {

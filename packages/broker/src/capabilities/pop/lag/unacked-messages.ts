@@ -4,7 +4,10 @@ import type { Affected, GroupQueue } from '../history';
 import { keyOf } from '../in-flight/in-flight-batches';
 import { reviveTime, type CheckPoint, type CheckpointId } from '../records/check-point';
 
-/** About 25 MiB. Further messages are missing from the lag, but are redelivered like any other. */
+/**
+ * About 25 MiB. Further messages are missing from the lag, but are redelivered like any other. Until then no kept file
+ * is written or shrunk.
+ */
 const MAX_MESSAGES = 200_000;
 /** Room above the limit for the first message of a queue, so that one group cannot hide the lag of the others. */
 const RESERVE = 20_000;
@@ -29,19 +32,27 @@ interface Queue extends GroupQueue {
 }
 
 /**
- * The popped messages that are neither acknowledged nor revived. The master keeps them only to report lag: no delivery
- * depends on this table. It lists offsets instead of counting them, so repeated acks and renewals cannot make it drift.
+ * The popped messages that are neither acknowledged nor revived. The master keeps them to report lag, and for the
+ * floors of kept files. It lists offsets instead of counting them, so repeated acks and renewals cannot make it drift.
  */
 export class UnackedMessages {
   /** New checkpoints are written at or after this offset of the timer topic. */
   position = 0;
+  /** The checkpoints of earlier masters have been read. */
+  isRecovered = false;
   private readonly queues = new ChurnMap<string, Queue>();
   private readonly countByPosition = new Map<number, number>();
   private size = 0;
+  /** When the last message that had no room is revived, in epoch ms; undefined once that has happened. */
+  private omittedUntilMs: number | undefined;
   private hasWarned = false;
   private visits: Iterator<[Queue, number, Delivery]> | undefined;
 
   constructor(private readonly log: Pick<Logger, 'warn'>) {}
+
+  get isComplete(): boolean {
+    return this.isRecovered && this.omittedUntilMs === undefined;
+  }
 
   /** The offset of the timer topic from which this table can be rebuilt; undefined if it is empty. */
   get oldestPosition(): number | undefined {
@@ -90,6 +101,7 @@ export class UnackedMessages {
    * earlier master has revived, so a few inherited ones never reach `remove`.
    */
   expire(revivedUntilMs: number): void {
+    if ((this.omittedUntilMs ?? Infinity) < revivedUntilMs) this.omittedUntilMs = undefined;
     const visits = this.visits ?? this.all();
     this.visits = undefined;
     for (let count = 0; count < VISITS_PER_CALL; count++) {
@@ -117,6 +129,8 @@ export class UnackedMessages {
     this.countByPosition.clear();
     this.size = 0;
     this.position = 0;
+    this.isRecovered = false;
+    this.omittedUntilMs = undefined;
     this.visits = undefined;
   }
 
@@ -127,7 +141,10 @@ export class UnackedMessages {
     const delivery = { popTime, dueMs, position, isHeld };
     for (const offset of offsets) {
       const previous = queue?.messages.get(offset);
-      if (previous === undefined && this.isFull(queue)) continue;
+      if (previous === undefined && this.isFull(queue)) {
+        this.omittedUntilMs = Math.max(this.omittedUntilMs ?? 0, dueMs);
+        continue;
+      }
       queue ??= this.addQueue(point);
       if (previous !== undefined) this.count(queue, previous, -1);
       queue.messages.set(offset, delivery);

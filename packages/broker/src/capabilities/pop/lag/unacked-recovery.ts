@@ -76,6 +76,7 @@ export class UnackedRecovery {
     if (this.next < this.end) this.next = this.read(this.next);
     if (this.next < this.end) return true;
     this.phase = this.phase === 'inherited' ? 'own-acks' : 'done';
+    if (this.phase === 'done') this.deps.unacked.isRecovered = true;
     this.logEnd = log.end;
     this.end = undefined;
     return false;

@@ -99,19 +99,24 @@ export class OrderInfo implements BatchLog {
 
   /** Commit log offset of the oldest unacked message, ignoring abandoned locks; Infinity if there is none. */
   lowestLogOffset(): number {
-    const { host, store, offsets } = this.deps;
+    const { store } = this.deps;
     if (!this.journal.catchUp()) return 0;
-    const nowMs = host.clock.wallMs();
-    const logOffsets = store.reads.map([...this.current()], ({ topic, group, queueId, batch }) => {
-      const next = Math.max(
-        batch.next,
-        offsets.query(topic, group, queueId) ?? 0,
-        store.minOffsetInQueue(topic, queueId),
-      );
-      const isNeeded = next < batch.end && nowMs - batch.expiresMs(nowMs) <= KEEP_MS;
-      return isNeeded ? store.logOffsetOf(topic, queueId, next) : Infinity;
+    const logOffsets = store.reads.map(this.unacked(), ({ topic, queueId, offset, end }) => {
+      const next = Math.max(offset, store.minOffsetInQueue(topic, queueId));
+      return next < end ? store.logOffsetOf(topic, queueId, next) : Infinity;
     });
     return logOffsets.reduce((a, b) => Math.min(a, b), Infinity);
+  }
+
+  /** The unacked queue offsets of each lock that is not abandoned. */
+  unacked(): { topic: string; queueId: number; offset: number; end: number }[] {
+    const { host, offsets } = this.deps;
+    const nowMs = host.clock.wallMs();
+    return [...this.current()].flatMap(({ topic, group, queueId, batch }) => {
+      const offset = Math.max(batch.next, offsets.query(topic, group, queueId) ?? 0);
+      const isNeeded = offset < batch.end && nowMs - batch.expiresMs(nowMs) <= KEEP_MS;
+      return isNeeded ? [{ topic, queueId, offset, end: batch.end }] : [];
+    });
   }
 
   /** The rows that no deletion or offset reset has invalidated. */

@@ -7,6 +7,8 @@ import type { PopDeps, PopService } from '../pop-service';
 import { POINT_TAG } from '../records/revive-message';
 import { CheckpointScanner } from './checkpoint-scanner';
 
+export const POPPED_STATE = 'popped-messages';
+
 /** Batches per queue that are read in one tick. */
 const BATCHES_PER_TICK = 8;
 /** More than the slot of a timer message can lie behind its time. */
@@ -20,7 +22,7 @@ const SLOT_MARGIN_MS = 5000;
  * every replica and after a restart. Nothing is read until retention asks.
  */
 export class PoppedRetention implements LongLivedState {
-  readonly name = 'popped-messages';
+  readonly name = POPPED_STATE;
   /**
    * A nearly full disk may delete popped messages anyway. A group that lags always has an old message in flight, so
    * keeping those messages unconditionally would let that group fill the disk.
@@ -32,7 +34,7 @@ export class PoppedRetention implements LongLivedState {
   constructor(
     private readonly deps: Pick<PopDeps, 'host' | 'store' | 'topics' | 'compile'>,
     private readonly service: PopService,
-    private readonly core: Pick<BrokerCore, 'pendingTimers'>,
+    private readonly core: Pick<BrokerCore, 'pendingTimers' | 'kept'>,
   ) {}
 
   readonly refresh = (): boolean | Promise<boolean> => {
@@ -48,8 +50,12 @@ export class PoppedRetention implements LongLivedState {
     }
   };
 
-  /** Claims the whole log while more checkpoints are unread than one tick can take. */
   neededFrom(): number {
+    return Math.max(this.core.kept.savedBelow, this.oldestPopped());
+  }
+
+  /** Claims the whole log while more checkpoints are unread than one tick can take. */
+  private oldestPopped(): number {
     const { store, host } = this.deps;
     const { orderInfo, inFlightBatches } = this.service;
     try {

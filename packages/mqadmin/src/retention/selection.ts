@@ -1,0 +1,15 @@
+import { ClientError, type BrokerSelector } from '@batonmq/admin';
+import { isBrokerName } from '../cli/cluster-change';
+import { text, type Flags, type ValuesOf } from '../cli/flags';
+
+export const groupOrCluster = {
+  broker: text('-b, --broker <name|address>', 'one replica group, or host:port of one of its brokers'),
+  clusterName: text('-c, --clusterName <name>', 'the replica groups of a cluster'),
+} satisfies Flags;
+
+/** @throws ClientError BAD_OPTION if both are given */
+export function groupSelectorOf({ broker, clusterName }: ValuesOf<typeof groupOrCluster>): BrokerSelector {
+  if (broker === undefined) return { cluster: clusterName };
+  if (clusterName !== undefined) throw new ClientError('BAD_OPTION', 'expected either -b or -c, found both');
+  return isBrokerName(broker) ? { brokerName: broker } : { address: broker };
+}

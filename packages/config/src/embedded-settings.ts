@@ -16,6 +16,7 @@ export interface EmbeddedSetting {
   readonly value: string;
   /** All text after the separator. */
   readonly rest: string;
+  readonly separator: string;
   readonly isProtecting: boolean;
   /** The text directly before the key, back to the last space. */
   readonly before: string;
@@ -34,9 +35,17 @@ export const settingsInValue = (value: string, known: KnownKeys): Iterable<Embed
 /** The setting that ends a comment, if words are glued to its front. The `-D` of a Java option is no word. */
 export const gluedSetting = (comment: string, known: KnownKeys): EmbeddedSetting | undefined =>
   settingsIn(comment, known).find(
-    ({ key, endsText, isLoose, before }) =>
-      known.has(key) && endsText && !isLoose && /[\p{L}\p{N}]/u.test(before) && !before.endsWith('-D'),
+    ({ key, rest, endsText, separator, before }) =>
+      known.has(key) &&
+      (endsText || (/path|dir|file$/i.test(key) && isPath(rest))) &&
+      separator.trim() !== '' &&
+      /[\p{L}\p{N}]/u.test(before) &&
+      !before.endsWith('-D'),
   );
+
+/** An absolute path. A name in it may have one space, as in `Program Files`; more words, or Chinese ones, are prose. */
+const isPath = (text: string): boolean =>
+  /^(?:[a-z]\\?:)?[\\/]/i.test(text) && text.split(/[\\/]/).every((name) => /^\S*(?: [\w()-]+)?$/.test(name));
 
 /** Each known key or security switch in `text` that a separator follows. */
 function* settingsIn(text: string, known: KnownKeys): Generator<EmbeddedSetting> {
@@ -58,7 +67,7 @@ function* settingsIn(text: string, known: KnownKeys): Generator<EmbeddedSetting>
     const isLoose = !/=|: /.test(separator);
     if (!isValid && (isLoose || spec === undefined)) continue;
     const before = word.slice(0, -key.length);
-    yield { key, value, rest, isProtecting, before, isLoose, endsText: isValid && rest === value };
+    yield { key, value, rest, separator, isProtecting, before, isLoose, endsText: isValid && rest === value };
   }
 }
 

@@ -134,6 +134,9 @@ describe('loadConfigFile', () => {
       `#authorizationEnabled=true需要${ON}`,
       '#存储路径storePathRootDir=/data/real',
       '#保留时间fileReservedTime=168',
+      '#路径storePathRootDir=/tmp/my data',
+      String.raw`#路径storePathRootDir=D:\\rocketmq\\store`,
+      '#开启authenticationEnabled:true',
     ])('refuses the setting that is glued to the end of %j', (text) => {
       expect(() => load(text)).toThrow(/line 1: \w+ has no effect after the text before it.*put a space/);
     });
@@ -148,6 +151,9 @@ describe('loadConfigFile', () => {
       `# 设置${ON}开启认证`,
       `#开启${ON}\n${ON}`,
       '# enableACL=true',
+      '#设置storePathRootDir=/data 即可',
+      '#Example:storePathRootDir=/data on a second disk',
+      '#开启authenticationEnabled true',
       '# or use flushDiskType=ASYNC_FLUSH',
       'metricsLabel=brokerName:a,zoneName:b',
       '# -Dtls.enable=true',

@@ -14,6 +14,7 @@ describe('readFlags', () => {
     [['-c', 'b.conf'], { configFile: 'b.conf' }],
     [['--configFile', 'b.conf', '--namesrvAddr', 'a:1;b:2'], { configFile: 'b.conf', namesrvAddr: 'a:1;b:2' }],
     [['-n', 'a:1'], { namesrvAddr: 'a:1' }],
+    [['-n', 'a:1', '-n', 'a:1'], { namesrvAddr: 'a:1' }],
     [['start'], { strayArguments: ['start'] }],
     [['-p'], { printConfigItem: true }],
     [['-m'], { printImportantConfig: true }],
@@ -27,6 +28,7 @@ describe('readFlags', () => {
     [['-x'], 1],
     [['-c'], 1],
     [['-c', 'secure.conf', '-c', 'other.conf'], 1],
+    [['-n', 'a:1', '-n', 'b:1'], 1],
     [['--version'], 0],
     [['--property', 'listenPort'], 1],
   ])('%j ends the program with %i', (flags, code) => {

@@ -53,15 +53,18 @@ export function readFlags(
   const { Command, CommanderError } = commander();
   const command = new Command(program)
     .description(description)
-    .option('-c, --configFile <file>', 'properties file', onlyOneFile)
-    .option('-n, --namesrvAddr <list>', 'name servers, host:port;host:port')
+    .option('-c, --configFile <file>', 'properties file', onlyOneValue)
+    .option('-n, --namesrvAddr <list>', 'name servers, host:port;host:port', onlyOneValue)
     .option('--property <key=value>', 'override a configuration key for this run; repeatable', addProperty)
     .option('-p, --printConfigItem', 'print all configuration items and exit')
     .option('-m, --printImportantConfig', 'print the most important configuration items and exit')
     .version(version())
     .exitOverride()
     .allowExcessArguments();
-  for (const { flag, description: text } of own) command.option(flag, text);
+  for (const { flag, description: text } of own) {
+    if (flag.includes('<')) command.option(flag, text, onlyOneValue);
+    else command.option(flag, text);
+  }
 
   const spellings = Object.entries(aliases).map(([alias, flag]) => `  ${alias}  as ${flag}`);
   if (spellings.length > 0) command.addHelpText('after', `\nOther spellings:\n${spellings.join('\n')}`);
@@ -85,11 +88,13 @@ export function readFlags(
   return { kind: 'run', flags: keys.size === 0 ? given : { ...given, keys } };
 }
 
-/** RocketMQ reads the first file and commander keeps the last, so either choice would drop settings. */
-function onlyOneFile(path: string, before: string | undefined): string {
+/** RocketMQ reads the first value and commander keeps the last, so either choice would drop settings. */
+function onlyOneValue(value: string, before: string | undefined): string {
   const { InvalidArgumentError } = commander();
-  if (before !== undefined && before !== path) throw new InvalidArgumentError(`Only one file is read: ${before}.`);
-  return path;
+  if (before !== undefined && before !== value) {
+    throw new InvalidArgumentError(`It takes one value, and has ${before} already.`);
+  }
+  return value;
 }
 
 function addProperty(text: string, before: ReadonlyMap<string, string> = new Map()): ReadonlyMap<string, string> {

@@ -123,7 +123,7 @@ export class Admin {
 
   /** Prepares to send the lines of an export to a topic. @throws ClientError NO_ROUTE @internal */
   importerFor(topic: string): Promise<TopicImporter> {
-    return TopicImporter.open(this.session, topic);
+    return TopicImporter.open(this.session, topic, () => this.messages.keyRefusal(topic));
   }
 
   /** Calls `stop` at the end of an `await using` block. */

@@ -55,5 +55,6 @@ export { isSecretKey } from './secret-keys';
 export { exportUsers, importUsers, type UserExport } from './user-tables/move-users';
 export { withoutIneffectiveEntries } from './user-tables/ineffective-policies';
 export { mayHave } from './may-have';
+export { hasKeyedQueue } from './queue-of-key';
 export { clustersThatMayHave, unreadGroups } from './reading/unread-groups';
 export { locatedCommand, suggestedCommand } from './doctor/with-name-servers';

@@ -35,11 +35,14 @@ import { sleep } from '@batonmq/host/internals';
 import { limitOf } from '@batonmq/remoting/internals';
 import type { AdminRpc } from './admin-rpc';
 import { clusterInfo, locationsOf } from './cluster';
+import { mapLimited } from './concurrency';
 import { isDenied } from './errors';
+import { keyRefusal } from './key-refusal';
 import { notReadable } from './not-readable';
 import { HOLDING_TOPICS, isHeldFor, isRecall, newestFirst } from './held-messages';
 import { tracesOf, type Trace } from './traces';
 import { GRPC_PRODUCER_MARK, queueOfOrderKey } from './queue-of-key';
+import { readIndex } from './reading/read-index';
 import { PAUSE_MS, QUOTA_PATIENCE_MS, pullsOf } from './reading/read-queue';
 
 /** Limits of a message query. `beginMs` and `endMs` bound the store time, in epoch ms; default: unbounded. */
@@ -55,6 +58,8 @@ export interface KeySearch {
    * that holds them, on which the user needs `Get`.
    */
   readonly withHeld?: boolean;
+  /** Called if matches may be missing: there are more than `max`, or more in one second than this user can read. */
+  readonly onTruncated?: () => void;
 }
 
 interface IndexKind {
@@ -189,16 +194,41 @@ export class MessageAdmin {
   }
 
   /**
-   * Fails if a topic has queues, but none that can be read. A listing of its messages would look empty then.
+   * The replica groups that hold messages of a topic, but have no read permission. `queues` omits them.
+   * @param isAsked selects the groups by name
+   * @internal
+   */
+  async unreadableGroups(topic: string, isAsked: (brokerName: string) => boolean): Promise<string[]> {
+    const { queues } = await this.rpc.session.routes.of(topic);
+    const hidden = queues
+      .filter((group) => !canRead(group) && isAsked(group.brokerName))
+      .flatMap(({ brokerName, readQueueNums: length }) =>
+        Array.from({ length }, (_, queueId) => ({ topic, brokerName, queueId })),
+      );
+    const names = await mapLimited(hidden, async (queue) => {
+      const { minOffset, maxOffset } = await this.range(queue);
+      return minOffset < maxOffset ? [queue.brokerName] : [];
+    });
+    return [...new Set(names.flat())];
+  }
+
+  /**
+   * Fails if a permission hides messages of a topic, or all of its queues. A listing would look whole then.
+   * @param only the one replica group that is read
    * @throws ClientError BAD_OPTION, NO_ROUTE
    * @internal
    */
-  async requireReadable(topic: string): Promise<void> {
-    const { queues } = await this.rpc.session.routes.refresh(topic);
-    const [first] = queues;
-    if (first !== undefined && !queues.some(canRead)) {
-      throw await notReadable(this.rpc.session, topic, first.brokerName);
-    }
+  async requireReadable(topic: string, only?: string): Promise<void> {
+    const isAsked = (brokerName: string): boolean => brokerName === (only ?? brokerName);
+    const route = await this.rpc.session.routes.refresh(topic);
+    const groups = route.queues.filter(({ brokerName }) => isAsked(brokerName));
+    const hidden = groups.some(canRead) ? (await this.unreadableGroups(topic, isAsked))[0] : groups[0]?.brokerName;
+    if (hidden !== undefined) throw await notReadable(this.rpc.session, topic, hidden);
+  }
+
+  /** The error for a message with a key, if its queue in a topic cannot be selected now. @internal */
+  keyRefusal(topic: string): Promise<ClientError | undefined> {
+    return keyRefusal(this.rpc, topic);
   }
 
   /** Lists the readable queues with their offset ranges. @param except broker names that are not asked */
@@ -222,9 +252,10 @@ export class MessageAdmin {
   }
 
   /**
-   * Reads a queue lazily, in offset order. It waits out a quota, and fails rather than leave a message out.
+   * Reads a queue lazily, in offset order. It waits out a quota, and fails rather than leave out a stored message.
    * @param to exclusive; default: the current end
    * @param maxPerPull two responses of so many messages are in memory
+   * @param onExpired gets an error for offsets that are skipped because the broker has deleted them
    */
   async *read(
     queue: RoutedQueue,
@@ -233,12 +264,14 @@ export class MessageAdmin {
     subscription = '*',
     expressionType = 'TAG',
     maxPerPull = MAX_PER_PULL,
+    onExpired?: (error: ClientError) => void,
   ): AsyncGenerator<Delivery, void, undefined> {
     const end = to ?? (await this.range(queue)).maxOffset;
     const { topic, brokerName, queueId, routeTopic = topic } = queue;
     const { host, routes } = this.rpc.session;
     const source = {
       host,
+      onExpired,
       name: `queue ${queueId} of ${topic} on ${brokerName}`,
       pull: (offset: number) =>
         this.pull(queue, offset, Math.min(maxPerPull, end - offset), subscription, expressionType),
@@ -256,6 +289,7 @@ export class MessageAdmin {
 
   /** Loads all messages of a topic into memory, queue by queue. Use `read` for large topics. */
   async all(topic: string): Promise<Delivery[]> {
+    await this.requireReadable(topic);
     const messages: Delivery[] = [];
     for (const range of await this.ranges(topic)) {
       for await (const message of this.read(range, range.minOffset, range.maxOffset)) messages.push(message);
@@ -361,15 +395,30 @@ export class MessageAdmin {
     kind: IndexKind,
     matches: (message: Delivery) => boolean,
   ): Promise<Delivery[]> {
-    const { max = 64, except = [], withHeld = false } = search;
+    const { max = 64, except = [], withHeld = false, onTruncated } = search;
+    // One more tells whether there are more.
+    const wanted = onTruncated === undefined ? max : max + 1;
     const brokers = (await this.brokersOf(topic)).filter(({ brokerName }) => !except.includes(brokerName));
     const lookUp = async (name: string): Promise<Delivery[]> => {
-      const found = await Promise.all(brokers.map((broker) => this.indexedAt(broker, name, key, search, kind)));
-      // The index matches key hashes, so filter out collisions.
-      return found.flat().filter(matches);
+      const found = await Promise.all(
+        brokers.map(async (broker) => {
+          const page = (limits: KeySearch): Promise<Delivery[]> =>
+            this.indexedAt(broker, name, key, { ...search, ...limits }, kind);
+          // The index matches key hashes, so filter out collisions.
+          if (kind.byUniqueKey === true) return (await page({})).filter(matches);
+          const scan = async (beginMs: number, endMs: number): Promise<Delivery[] | undefined> => {
+            const period = { beginMs: Math.max(beginMs, search.beginMs ?? 0), endMs };
+            return name === topic ? this.scanAt(broker.brokerName, topic, period, matches, wanted) : undefined;
+          };
+          const { messages, isStuck } = await readIndex({ page, scan, matches }, wanted);
+          if (isStuck) onTruncated?.();
+          return messages;
+        }),
+      );
+      return found.flat();
     };
     const found = await lookUp(topic);
-    if (withHeld && found.length < max) {
+    if (withHeld && found.length < wanted) {
       // A user who may read the topic need not have a permission on the system topics.
       const held = await Promise.all(
         HOLDING_TOPICS.map((name) =>
@@ -381,7 +430,32 @@ export class MessageAdmin {
         if (!isKnown && isHeldFor(message, topic) && !isRecall(message)) found.push(message);
       }
     }
+    if (found.length > max) onTruncated?.();
     return found.sort((a, b) => b.storeTimestamp - a.storeTimestamp).slice(0, max);
+  }
+
+  /** The newest matches in the queues of one replica group. @returns undefined if a permission forbids reading them */
+  private async scanAt(
+    brokerName: string,
+    topic: string,
+    { beginMs, endMs }: { readonly beginMs: number; readonly endMs: number },
+    matches: (message: Delivery) => boolean,
+    max: number,
+  ): Promise<Delivery[] | undefined> {
+    const queues = (await this.queues(topic)).filter((queue) => queue.brokerName === brokerName);
+    let found: Delivery[] = [];
+    try {
+      for (const queue of queues) {
+        const [from, to] = await Promise.all([this.offsetAt(queue, beginMs), this.offsetAt(queue, endMs + 1)]);
+        for await (const message of this.read(queue, from, to)) {
+          if (matches(message) && found.push(message) > 2 * max) found = found.sort(newestFirst).slice(0, max);
+        }
+      }
+    } catch (error) {
+      if (isDenied(error)) return undefined;
+      throw error;
+    }
+    return queues.length === 0 ? undefined : found;
   }
 
   /** What one broker's index has for a key, including hash collisions. The topic needs no route. @internal */

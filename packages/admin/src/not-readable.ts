@@ -8,6 +8,9 @@ export async function notReadable(session: Session, topic: string, brokerName: s
   const grant = (address: string): string =>
     suggestedCommand(['updateTopicPerm', '-b', address, '-t', topic, '-p', '6'], session.nameServers.all);
   return new ClientError('BAD_OPTION', `the topic ${topic} has no read permission on ${brokerName}`, {
-    hint: master === undefined ? 'grant it when that group has a master' : `grant it with: ${grant(master)}`,
+    hint:
+      master === undefined
+        ? 'grant it when that group has a master'
+        : `unless brokerPermission denies it, grant it with: ${grant(master)}`,
   });
 }

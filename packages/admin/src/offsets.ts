@@ -9,6 +9,7 @@ import type { QueueProgress } from './groups';
 import { lagOf } from './lag';
 import { changeEach } from './change-each';
 import { checkResettable, previewAt, type QueueReset, type ResetRequest, type ResetTarget } from './reset-preview';
+import { mayHave } from './may-have';
 
 /** A validated change of offsets, which can be shown for confirmation. Nothing changes until `apply`. */
 export interface ResetPlan<Result> {
@@ -156,6 +157,11 @@ export class OffsetAdmin {
     const { queues } = await groups.offsetsIn(from, topic);
     if (queues.length === 0) throw new ClientError('NOT_FOUND', `the group ${from} has no offsets in ${topic}`);
     const masters = await topics.masters(topic);
+    // Brokers report 0 for a group that they do not know. A deleted group may still have offsets.
+    if (queues.every(({ consumerOffset }) => consumerOffset <= 0)) {
+      const holders = await mayHave(masters, (address) => groups.findConfig(address, from));
+      if (holders.length === 0) throw new ClientError('NOT_FOUND', `there is no group ${from}`);
+    }
     const change = Requests.CloneGroupOffset.request({ srcGroup: from, destGroup: to, topic });
     await mapLimited(masters, ({ address }) => groups.checkPermitted(address, `cloning offsets to ${to}`, change));
     return planOf(queues, async () => {

@@ -69,7 +69,7 @@ describe('a change of reserve.time', () => {
   it('asks nothing if it deletes nothing, and a dry run changes nothing then either', async () => {
     const at = await withOldMessages();
     for (const hours of [200, 300, 101]) await at.must(setTo(hours));
-    await at.must(`updateTopic ${C} -t audit -p 6 stray`);
+    await at.must(`updateTopic ${C} -t audit -p 6`);
     await at.must(`updateTopic ${C} -t fresh -a +reserve.time=1`);
     expect(takeQuestions()).toEqual([]);
 

@@ -36,5 +36,5 @@ export {
 } from './signature';
 export { HELD } from './router';
 export { LargeBodyParser } from './large-body-parser';
-export { MAX_DEPTH, MAX_KEY_LENGTH, hasManyValues, isLargeIndex, isTooDeep } from './long-keys';
+export { MAX_DEPTH, MAX_KEY_LENGTH, endOfString, hasManyValues, isLargeIndex, isTooDeep } from './long-keys';
 export { SilentConnections } from './silent-connections';

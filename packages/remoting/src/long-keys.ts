@@ -56,7 +56,7 @@ export function isTooDeep(text: string): boolean {
   return false;
 }
 
-function endOfString(text: string, quoteAt: number): number {
+export function endOfString(text: string, quoteAt: number): number {
   let at = quoteAt + 1;
   while (at < text.length && text[at] !== '"') at += text[at] === '\\' ? 2 : 1;
   return at;

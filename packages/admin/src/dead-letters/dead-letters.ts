@@ -205,7 +205,18 @@ export class DeadLetterAdmin {
   }
 
   private async *lettersOf(range: MessageQueue & QueueRange): AsyncGenerator<DeadLetter> {
-    for await (const message of this.messages.read(range, range.minOffset, range.maxOffset)) {
+    const fail = (error: ClientError): never => {
+      throw error;
+    };
+    for await (const message of this.messages.read(
+      range,
+      range.minOffset,
+      range.maxOffset,
+      '*',
+      'TAG',
+      undefined,
+      fail,
+    )) {
       yield deadLetterOf(message);
     }
   }

@@ -7,6 +7,7 @@ import { mapLimited } from '../concurrency';
 import { filterAccepts } from '../filter-accepts';
 import type { GroupAdmin } from '../groups';
 import type { MessageAdmin } from '../messages';
+import { hasKeyedQueue } from '../queue-of-key';
 import { inKeyOrder } from './in-key-order';
 import { returnToGroup } from './return-to-group';
 import type { DeadLetter } from './selection';
@@ -32,9 +33,14 @@ export const savedBy =
 /** Every group of the topic receives them. */
 export const toTopic =
   (session: Session, messages: MessageAdmin, topic: string): Destination =>
-  async () => {
+  async (_, letters) => {
     await session.routes.of(topic);
-    return { send: (letters) => inKeyOrder(letters, (letter) => messages.resend(letter, topic)) };
+    const keyed = letters.find(hasKeyedQueue);
+    const error = keyed && (await messages.keyRefusal(topic));
+    return {
+      refusal: keyed && error && { letter: keyed, error },
+      send: (accepted) => inKeyOrder(accepted, (letter) => messages.resend(letter, topic)),
+    };
   };
 
 /**

@@ -80,3 +80,17 @@ it.each([
 ])('refuses a %s value before it parses it', (_, value) => {
   expect(() => parseMessageLine(`{"value":${value}}`)).toThrow('at most 128 levels and 500000 values');
 });
+
+it.each(['{"orderId":12345678901234567890,"price":1.10,"2":[1e400,"\\",}:"]}', '1.0', 'null'])(
+  'keeps the text of the value %s',
+  (value) => {
+    expect(String(parseMessageLine(`{"tags":"a,\\"value\\":1", "value" : ${value} ,"keys":["k"]}`).body)).toBe(value);
+  },
+);
+
+it.each(['{"body":"a","delayMs":9,"delay\\u004ds":0}', '{"body":"a","properties":{"shop":"a","shop":"b"}}'])(
+  'refuses the repeated field of %s',
+  (line) => {
+    expect(() => parseMessageLine(line)).toThrow(/expected "(delayMs|shop)" once/);
+  },
+);

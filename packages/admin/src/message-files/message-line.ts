@@ -5,9 +5,12 @@ import { textOf } from '@batonmq/host';
 import { DLQ_PREFIX, SCHEDULE_TOPIC, TIMER_TOPIC } from '@batonmq/message';
 import { MAX_DEPTH, hasManyValues, isTooDeep } from '@batonmq/remoting/internals';
 import { checkFieldNames } from './line-fields';
+import { membersOf } from './members-of';
 
 /** What an import needs of a line. */
 export interface MessageLine {
+  /** Whether it describes a stored message. Any other line is taken as a producer takes a send. */
+  readonly isExported: boolean;
   /** The topic that the message was sent to. */
   readonly topic: string | undefined;
   readonly messageId: string | undefined;
@@ -90,8 +93,11 @@ function field<T>(json: Json, name: string, isValid: (value: unknown) => value i
 export function parseMessageLine(line: string): MessageLine {
   const json = parseObject(line);
   checkFieldNames(json);
+  const sources = membersOf(line);
   const properties = field(json, 'properties', isTextTable, 'an object with texts as values') ?? {};
-  const isExported = 'storeTimestamp' in json || areForwarded(properties);
+  // This refuses a repeated property.
+  membersOf(sources.get('properties') ?? '');
+  const isExported = 'storeTimestamp' in json || 'queueOffset' in json || areForwarded(properties);
   // An import leaves these out, because in an export they belong to a delay that is over.
   if (!isExported && isDelayed({ topic: '', body: '', properties })) {
     throw invalid('properties: ', 'a delay in the field delayMs, deliverAtMs or delayLevel', properties);
@@ -108,9 +114,10 @@ export function parseMessageLine(line: string): MessageLine {
   else if (storedIn?.startsWith(DLQ_PREFIX) === true) topic = properties['RETRY_TOPIC'] ?? storedIn;
 
   return {
+    isExported,
     topic,
     messageId: field(json, 'messageId', isText, 'a text') || properties['UNIQ_KEY'],
-    body: bodyOf(json),
+    body: bodyOf(json, sources.get('value')),
     keys: field(json, 'keys', isKeys, 'a text or a list of texts, without spaces'),
     tags: field(json, 'tags', isText, 'a text'),
     orderKey: field(json, 'orderKey', isText, 'a text') ?? properties[ORDER_KEY],
@@ -149,10 +156,10 @@ function parseObject(line: string): Json {
   throw invalid('', 'one JSON object on each line', json);
 }
 
-function bodyOf(json: Json): Buffer {
+function bodyOf(json: Json, valueSource: string | undefined): Buffer {
   const { body, bodyHex, value, encoding, isTruncated } = json;
-  if (value !== undefined) {
-    if ((body ?? bodyHex ?? encoding ?? undefined) === undefined) return Buffer.from(JSON.stringify(value));
+  if (valueSource !== undefined) {
+    if ((body ?? bodyHex ?? encoding ?? undefined) === undefined) return Buffer.from(valueSource);
     if (value !== null) throw invalid('', 'either a body or a value', { value });
   }
   if (isTruncated === true) throw invalid('', 'a whole body', { isTruncated });

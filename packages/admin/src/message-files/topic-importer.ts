@@ -11,6 +11,7 @@ import {
   withoutDeliveryState,
   checkBodySize,
   validateMessage,
+  writableQueueOfKey,
   type Session,
 } from '@batonmq/client/internals';
 import {
@@ -69,6 +70,7 @@ export class TopicImporter {
     private readonly session: Session,
     private readonly topic: string,
     private readonly route: TopicRoute,
+    private readonly keyRefusal: ClientError | undefined,
   ) {
     this.sender = new Sender(session, { sendTimeoutMs: SEND_TIMEOUT_MS, attemptTimeoutMs: SEND_TIMEOUT_MS / 3 });
     this.ids = new UniqueIds(session.host);
@@ -77,21 +79,42 @@ export class TopicImporter {
     }
   }
 
-  /** @throws ClientError NO_ROUTE for an unknown topic, which a send would create; BAD_OPTION for a read-only one */
-  static async open(session: Session, topic: string): Promise<TopicImporter> {
+  /**
+   * @param keyRefusal finds the error for lines with a key, if the route may lack queues
+   * @throws ClientError NO_ROUTE for an unknown topic, which a send would create; BAD_OPTION for a read-only one
+   */
+  static async open(
+    session: Session,
+    topic: string,
+    keyRefusal?: () => Promise<ClientError | undefined>,
+  ): Promise<TopicImporter> {
     const route = await session.routes.refresh(topic);
     // Otherwise the first line would be blamed. A group without a master still has its permission.
     if (!route.queues.some(canWrite)) throw new ClientError('BAD_OPTION', `the topic ${topic} has no write permission`);
-    return new TopicImporter(session, topic, route);
+    return new TopicImporter(session, topic, route, await keyRefusal?.());
   }
 
   /** @throws ClientError BAD_OPTION if a producer would refuse the message */
   prepare(line: MessageLine, lineNumber: number): ImportedMessage {
     const { topic, session } = this;
-    const { body, keys, tags, orderKey, liteTopic, flag, delayMs, delayLevel } = line;
-    const deliverAtMs = (line.deliverAtMs ?? 0) > session.host.clock.wallMs() ? line.deliverAtMs : undefined;
-    const own = withoutDeliveryState(line.properties);
-    const message = { topic, body, keys, tags, orderKey, liteTopic, delayMs, deliverAtMs, delayLevel, properties: own };
+    const { isExported, body, keys, tags, orderKey, liteTopic, flag, delayMs, delayLevel } = line;
+    const isOver = isExported && (line.deliverAtMs ?? 0) <= session.host.clock.wallMs();
+    const deliverAtMs = isOver ? undefined : line.deliverAtMs;
+    const own = isExported ? withoutDeliveryState(line.properties) : line.properties;
+    const place = isExported ? {} : { brokerName: line.brokerName, queueId: line.queueId };
+    const message = {
+      topic,
+      body,
+      keys,
+      tags,
+      orderKey,
+      liteTopic,
+      delayMs,
+      deliverAtMs,
+      delayLevel,
+      properties: own,
+      ...place,
+    };
     validateMessage(message);
     checkBodySize(body);
     const properties = propertiesOf(message, { UNIQ_KEY: line.messageId ?? this.ids.next(), WAIT: 'true' });
@@ -115,16 +138,31 @@ export class TopicImporter {
    * Java producer's selector leaves no key.
    */
   private queueOf(line: MessageLine, lineNumber: number): WritableQueue {
-    const { orderKey, properties, brokerName = '', queueId } = line;
+    const { isExported, orderKey, properties, brokerName, queueId } = line;
     const { route } = this;
+    if (!isExported && (brokerName ?? queueId) !== undefined) return this.namedQueueOf(line, lineNumber);
+
     const liteTopic = line.liteTopic ?? properties[PROPERTY.liteTopic];
+    if ((liteTopic ?? orderKey) !== undefined && this.keyRefusal !== undefined) throw this.keyRefusal;
     const queues = writableQueues(route);
-    const first = this.firstQueues.get(brokerName) ?? Math.abs(javaHash(brokerName));
+    const first = this.firstQueues.get(brokerName ?? '') ?? Math.abs(javaHash(brokerName ?? ''));
     let queue = queues[(first + (queueId ?? lineNumber)) % queues.length];
     if (liteTopic !== undefined) queue = queueOfHash(route, liteTopic);
     else if (orderKey !== undefined) queue = queueOfOrderKey(route, orderKey, GRPC_PRODUCER_MARK in properties);
     if (queue !== undefined) return queue;
     throw new ClientError('BAD_OPTION', `the topic ${this.topic} has no writable queue`);
+  }
+
+  /** In a line that no export has written, `brokerName` and `queueId` name the destination, as in a send. */
+  private namedQueueOf({ orderKey, brokerName, queueId }: MessageLine, lineNumber: number): WritableQueue {
+    const named = writableQueues(this.route).filter(
+      (one) => one.brokerName === (brokerName ?? one.brokerName) && one.queueId === (queueId ?? one.queueId),
+    );
+    const isKeyed = orderKey !== undefined && queueId === undefined;
+    const queue = isKeyed ? writableQueueOfKey(this.route, orderKey, brokerName) : named[lineNumber % named.length];
+    if (queue !== undefined) return queue;
+    const found = JSON.stringify({ brokerName, queueId });
+    throw new ClientError('BAD_OPTION', `expected a writable queue of ${this.topic}, found ${found}`);
   }
 
   private async sendInOrder(batches: Iterable<readonly ImportedMessage[]>): Promise<ImportFailure | undefined> {

@@ -18,6 +18,8 @@ export interface QueueSource {
   pull(offset: number): Promise<RemotingCommand>;
   /** Whether the next pull goes to a master, by a fresh route. */
   hasMaster(): Promise<boolean>;
+  /** Called for offsets that the broker has deleted. Reading goes on behind them, unless it throws. */
+  readonly onExpired?: ((error: ClientError) => void) | undefined;
 }
 
 /**
@@ -29,6 +31,11 @@ export async function* pullsOf(source: QueueSource, from: number, end: number): 
   while (pending !== undefined) {
     const page: Page | undefined = await pending;
     if (page === undefined) return;
+    if (page.expiredFrom !== undefined) {
+      const offsets = `${page.expiredFrom} to ${Math.min(page.next, end) - 1}`;
+      const text = `the offsets ${offsets} in ${source.name} expired before they were read`;
+      source.onExpired?.(new ClientError('REQUEST_FAILED', text));
+    }
     // The broker reads on while this response is processed.
     pending = page.next < end ? advance(source, page.next) : undefined;
     // Its failure is thrown in the next round, unless the caller has stopped reading.
@@ -40,6 +47,8 @@ export async function* pullsOf(source: QueueSource, from: number, end: number): 
 interface Page {
   readonly body: Buffer | undefined;
   readonly next: number;
+  /** Set if the offsets from it up to `next` have been deleted. */
+  readonly expiredFrom: number | undefined;
 }
 
 /** Pulls until a response moves beyond `offset`. @returns undefined at the end of the queue */
@@ -49,8 +58,12 @@ async function advance(source: QueueSource, offset: number): Promise<Page | unde
   try {
     for (;;) {
       const response = await source.pull(offset);
-      const { nextBeginOffset, maxOffset } = Requests.PullMessage.response.header.of(response);
-      if (nextBeginOffset > offset) return { body: response.body, next: nextBeginOffset };
+      const { nextBeginOffset, minOffset, maxOffset } = Requests.PullMessage.response.header.of(response);
+      if (nextBeginOffset > offset) {
+        // Filters and compaction skip offsets too, but within the queue, or together with the next messages.
+        const hasExpired = minOffset > offset && response.code !== ResponseCode.SUCCESS;
+        return { body: response.body, next: nextBeginOffset, expiredFrom: hasExpired ? offset : undefined };
+      }
       const asksToRetry = response.code === ResponseCode.PULL_RETRY_IMMEDIATELY;
       if (!asksToRetry && maxOffset <= offset) return undefined;
 

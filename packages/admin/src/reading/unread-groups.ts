@@ -2,6 +2,7 @@ import { codeOf } from '@batonmq/host';
 import { DLQ_PREFIX } from '@batonmq/message';
 import type { AdminApis } from '../admin-apis';
 import { mergeCoverages, type ClusterCoverage } from '../cluster-coverage';
+import { isDenied } from '../errors';
 import { mayHave } from '../may-have';
 
 interface Deps extends Pick<AdminApis, 'topics' | 'brokers' | 'groups'> {
@@ -10,7 +11,7 @@ interface Deps extends Pick<AdminApis, 'topics' | 'brokers' | 'groups'> {
 
 /** What a read of a whole topic cannot reach. It is complete if both are empty. */
 export interface UnreadGroups {
-  /** The replica groups that are entirely down. They are in no route, so a listing would look whole. */
+  /** The replica groups without a master. They are in no route, or are read from a slave that may be behind. */
   readonly missed: readonly string[];
   /** Why the controllers have not told whether there are such groups, although they should have. */
   readonly problem: string | undefined;
@@ -23,16 +24,23 @@ export async function unreadGroups(admin: Deps, topic: string): Promise<UnreadGr
   const clusters = await clustersThatMayHave(admin, topic);
   const { missed, inventory } = mergeCoverages(await Promise.all(clusters.map((one) => admin.coverageOf(one))));
   const route = await unlessUnrouted(admin.topics.route(topic));
+  const masterless = [...(route?.brokers.values() ?? [])].filter(({ addresses }) => !addresses.has(0));
   return {
-    missed: missed.filter((brokerName) => route?.brokers.has(brokerName) !== true),
+    missed: [...new Set([...missed, ...masterless.map(({ brokerName }) => brokerName)])],
     problem: inventory.kind === 'failed' ? inventory.problem : undefined,
   };
 }
 
-/** A dead-letter topic is created where a message first fails, so its only queue may be on a group that is down. */
+/** A topic without a route may be on a group that is down. A dead-letter topic is where its consumer group is. */
 export async function clustersThatMayHave(admin: Omit<Deps, 'coverageOf'>, topic: string): Promise<string[]> {
   const routed = await unlessUnrouted(admin.topics.clustersOf(topic));
-  if (routed !== undefined || !topic.startsWith(DLQ_PREFIX)) return routed ?? [];
+  if (routed !== undefined) return routed;
+  if (!topic.startsWith(DLQ_PREFIX)) {
+    const brokers = await admin.brokers
+      .find()
+      .catch((error: unknown) => (codeOf(error) === 'NOT_FOUND' || isDenied(error) ? [] : Promise.reject(error)));
+    return [...new Set(brokers.map(({ cluster }) => cluster))];
+  }
 
   const masters = await admin.brokers.masters({});
   const group = topic.slice(DLQ_PREFIX.length);

@@ -66,6 +66,7 @@ function cluster() {
           yield { id: brokerName + offset, storeTimestamp: offset, physicalOffset: 0 };
         }
       },
+      unreadableGroups: async () => [],
       byMessageId: async () => [],
       atLogOffset: jest.fn(async (_: { address: string }) => ({ storeHost: '10.0.0.1:10911' })),
     },
@@ -186,7 +187,8 @@ describe('with one hung replica group', () => {
   it('tails the others, and counts what it skips', async () => {
     const { search, state } = cluster();
     const first = await search.newest('orders', 2);
-    expect(first).toMatchObject({ items: [{ id: 'a9' }, { id: 'b9' }], skipped: 0, unreachable: ['c'] });
+    // b has only a slave, which may be behind.
+    expect(first).toMatchObject({ items: [{ id: 'a9' }, { id: 'b9' }], skipped: 0, unreachable: ['b', 'c'] });
     expect((await search.newest('orders', 2, first.next)).items).toEqual([]);
     state.end = 13;
     expect(await search.newest('orders', 2, first.next)).toMatchObject({

@@ -15,6 +15,12 @@ type Found = Promise<PartialList<Delivery>>;
 const keyOf = ({ brokerName, queueId }: MessageQueue): string => `${brokerName}/${queueId}`;
 const oldestFirst = (a: Delivery, b: Delivery): number => newestFirst(b, a);
 
+/** The replica groups whose part may be missing. A slave without a master is searched, but may be behind. */
+function incompleteOf({ brokers, unreachable }: Sources, others: readonly string[] = []): string[] {
+  const slaves = brokers.filter(({ brokerId }) => brokerId !== 0).map(({ brokerName }) => brokerName);
+  return [...new Set([...unreachable, ...slaves, ...others])].sort();
+}
+
 /**
  * Searches one topic in the replica groups that respond. Each method returns at most `max` messages, and rejects with
  * ClientError NO_ROUTE for an unknown topic. Searches by id and key also find messages that are not in the topic yet.
@@ -40,12 +46,14 @@ export class MessageSearch {
     const unique = await this.indexed(topic, (search) => this.messages.byMessageId(topic, id, search));
     const location = locationOfId(id);
     if (unique.items.length > 0 || location === undefined || location.offset < 0) return unique;
-    return collect(await this.reach.sources(topic), async (broker) => {
+    const sources = await this.reach.sources(topic);
+    const { items, unreachable } = await collect(sources, async (broker) => {
       const message = await this.messages.atLogOffset(broker, location.offset, topic).catch((error: unknown) => {
         if (responseCodeOf(error) !== ResponseCode.SYSTEM_ERROR) throw error;
       });
       return message && message.storeHost === location.address ? [message] : [];
     });
+    return { items, unreachable: incompleteOf(sources, unreachable) };
   }
 
   /** The first messages stored in `[beginMs, endMs]`, oldest first. */
@@ -88,24 +96,30 @@ export class MessageSearch {
 
   /** One bounded step of a search that examines every message of a period, queue by queue and oldest first. */
   async scan(topic: string, filter: ScanFilter, options: ScanOptions): Promise<ScanStep & PartialList<Delivery>> {
-    const [{ unreachable }, queues] = await this.readableQueues(topic);
-    const reachable = queues.filter(({ brokerName }) => !unreachable.includes(brokerName));
+    const [sources, queues, hidden] = await this.readableQueues(topic);
+    const reachable = queues.filter(({ brokerName }) => !sources.unreachable.includes(brokerName));
+    const unreachable = incompleteOf(sources, hidden);
     return { ...(await scanQueues(this.messages, reachable, filter, options)), unreachable };
   }
 
-  private async readableQueues(topic: string): Promise<[Sources, MessageQueue[]]> {
+  /** @returns last, the replica groups whose permission hides messages */
+  private async readableQueues(topic: string): Promise<[Sources, MessageQueue[], string[]]> {
     const [sources, queues] = await Promise.all([this.reach.sources(topic), this.messages.queues(topic)]);
     if (queues.length === 0) {
       throw new ClientError('REQUEST_FAILED', `the topic ${topic} has no readable queue`, {
         hint: 'check its permission, and that of its brokers',
       });
     }
-    return [sources, queues];
+    return [
+      sources,
+      queues,
+      await this.messages.unreadableGroups(topic, (name) => !sources.unreachable.includes(name)),
+    ];
   }
 
   private async indexed(topic: string, query: (search: KeySearch) => Promise<Delivery[]>): Found {
-    const { unreachable } = await this.reach.sources(topic);
-    return { items: await query({ except: unreachable, withHeld: true }), unreachable };
+    const sources = await this.reach.sources(topic);
+    return { items: await query({ except: sources.unreachable, withHeld: true }), unreachable: incompleteOf(sources) };
   }
 
   /** Keeps only the first `max` messages while reading, so that memory does not grow with the number of queues. */
@@ -115,7 +129,7 @@ export class MessageSearch {
     order: (a: Delivery, b: Delivery) => number,
     read: (queue: MessageQueue) => Promise<Delivery[]>,
   ): Found {
-    const [sources, queues] = await this.readableQueues(topic);
+    const [sources, queues, hidden] = await this.readableQueues(topic);
     let items: Delivery[] = [];
     const { unreachable } = await collect(sources, ({ brokerName }) =>
       mapLimited(
@@ -126,7 +140,7 @@ export class MessageSearch {
         },
       ),
     );
-    return { items, unreachable };
+    return { items, unreachable: incompleteOf(sources, [...unreachable, ...hidden]) };
   }
 
   private read(queue: MessageQueue, from: number, to: number): Promise<Delivery[]> {

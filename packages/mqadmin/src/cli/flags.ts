@@ -126,7 +126,7 @@ export const brokerOrCluster = {
   clusterName: text('-c, --clusterName <name>', 'the brokers of a cluster'),
 } satisfies Flags;
 
-/** @throws ClientError BAD_OPTION unless one of the two is given */
+/** @throws ClientError BAD_OPTION unless exactly one of the two is given */
 export function brokerSelectorOf({
   brokerAddr,
   clusterName,
@@ -139,6 +139,11 @@ export function brokerSelectorOf({
 } {
   if (brokerAddr === undefined && clusterName === undefined) {
     throw new ClientError('BAD_OPTION', 'either -b, --brokerAddr or -c, --clusterName is needed');
+  }
+  if (brokerAddr !== undefined && clusterName !== undefined) {
+    throw new ClientError('BAD_OPTION', 'expected either -b, --brokerAddr or -c, --clusterName, found both', {
+      hint: 'keep -b for one broker, or -c for the whole cluster',
+    });
   }
   return { address: brokerAddr, cluster: clusterName };
 }

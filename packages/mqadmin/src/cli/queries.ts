@@ -10,12 +10,9 @@ getControllerMetaData getControllerConfig getNamesrvConfig getUser listUser getA
 exportMetadata exportConfigs exportMetrics exportMessages exportTruncatedMessages retention`.split(/\s/),
 );
 
-/** They send messages, but only to measure, which is what their repetition is for. */
-const MEASUREMENTS = ['sendMsgStatus', 'checkMsgSendRT', 'clusterRT'];
-
 /** Whether a command may be repeated. Some queries can also send a message again, or deliver it to a consumer. */
 export function isRepeatable(name: string, options: Readonly<Record<string, unknown>>): boolean {
   if (name === 'updateOrderConf') return options['method'] === 'get';
   const delivers = name.startsWith('queryMsg') && (options['sends'] === true || options['clientId'] !== undefined);
-  return (QUERIES.has(name) && !delivers) || MEASUREMENTS.includes(name);
+  return QUERIES.has(name) && !delivers;
 }

@@ -5,11 +5,13 @@ import { printable } from '../output/printable';
 import { ProgressLine } from '../output/progress-line';
 import { printView } from '../output/print-view';
 import { accessOf, environmentOf, type Access, type AccessFlags } from '@batonmq/admin-node';
+import { allEntries } from './command-registry';
 import { confirm } from './confirmation';
 import { ExitCode, exitCodeOf } from './exit-code';
 import type { Flag, Flags } from './flags';
 import { isRepeatable } from './queries';
 import type { Context, Subcommand } from './subcommand';
+import { explainUnrouted } from './unrouted-topic';
 
 /** Receives standard output and standard error. The text includes its newlines. */
 export interface Streams {
@@ -45,11 +47,9 @@ export async function run(
 ): Promise<number> {
   const program = parserOf(name, description, command, streams);
   try {
-    program.parse(
-      argv.map((word) => TWO_LETTERS[word] ?? word),
-      { from: 'user' },
-    );
-    if (!takesArguments(command)) ignoreStrayWords(program, command, streams);
+    const words = argv.map((word) => TWO_LETTERS[word] ?? word);
+    program.parse(words, { from: 'user' });
+    if (!takesArguments(command)) checkStrayWords(program, words, command, streams);
   } catch (error) {
     return error instanceof CommanderError && error.exitCode === 0 ? ExitCode.DONE : ExitCode.USAGE;
   }
@@ -105,6 +105,8 @@ async function repeat(
       if (everyMs <= 0) return view.failed === true ? ExitCode.FAILED : ExitCode.DONE;
       await new Promise((resolve) => setTimeout(resolve, everyMs));
     }
+  } catch (error) {
+    throw await explainUnrouted(admin, options['topic'], error);
   } finally {
     context.progress.clear();
     await admin.stop();
@@ -207,17 +209,27 @@ const takesArguments = ({ flags }: Subcommand): boolean =>
   Object.values(flags).some(({ definition }) => isPositional(definition));
 
 /**
- * RocketMQ's tool ignores words that belong to no option, and published scripts contain some.
+ * A word that belongs to no option is usually the rest of a value, as in `-a Pub Sub`. RocketMQ's tool ignores such
+ * words, and published lines have two kinds that change nothing: a second command name, and `true` after a switch.
  * @throws CommanderError
  */
-function ignoreStrayWords(program: Command, { destructive }: Subcommand, streams: Streams): void {
+function checkStrayWords(
+  program: Command,
+  words: readonly string[],
+  { destructive }: Subcommand,
+  streams: Streams,
+): void {
+  const switches = program.options.filter((option) => option.isBoolean()).flatMap(({ short, long }) => [short, long]);
+  const harmless = words.filter((word, at) =>
+    at === 0 ? allEntries().some(({ name }) => name === word) : word === 'true' && switches.includes(words[at - 1]),
+  );
   for (const word of program.args) {
-    // Ignoring the last word of `--unclean false` would do the opposite of what was asked.
     if (word.toLowerCase() === 'false') {
       program.error('error: "false" belongs to no option; to turn a switch off, leave it out');
     }
-    // Ignoring the last word of `-r card declined` would discard more than was asked.
-    if (destructive) program.error(`error: "${printable(word)}" belongs to no option; quote a value that has spaces`);
+    if (destructive || harmless.shift() !== word) {
+      program.error(`error: "${printable(word)}" belongs to no option; quote a value that has spaces`);
+    }
     streams.error(`mqadmin: the argument ${word} is ignored\n`);
   }
 }

@@ -34,7 +34,7 @@ export interface Subcommand<F extends Flags = Flags> {
   readonly flags: F;
   /** Makes irreversible changes. Adds --dry-run and --yes. */
   readonly destructive?: boolean;
-  /** Only some of its uses are destructive. Adds the same options, but still ignores words that belong to no option. */
+  /** Only some of its uses are destructive. Adds the same options. */
   readonly mayBeDestructive?: boolean;
   run(context: Context, options: ValuesOf<F>): Promise<View | StreamedView>;
 }

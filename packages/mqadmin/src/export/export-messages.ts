@@ -1,6 +1,6 @@
 import { requiredText, text, time } from '../cli/flags';
 import { inStoreOrder } from '../messages/in-store-order';
-import { spansOf } from '../messages/queue-spans';
+import { failingIfExpired, spansOf } from '../messages/queue-spans';
 import { outputFlags, writeMessages } from './write-messages';
 import { topicReading } from '../messages/unread-groups';
 
@@ -23,8 +23,12 @@ export const exportMessages = topicReading({
     const spans = (await spansOf(admin, topic, period)).filter(({ from, to }) => from < to);
 
     const perPull = Math.min(MAX_PER_PULL, Math.ceil(PULLED_MESSAGES / spans.length));
-    const queues = spans.map(({ queue, from, to }) => admin.messages.read(queue, from, to, tags, 'TAG', perPull));
+    const messages = failingIfExpired((onExpired) =>
+      inStoreOrder(
+        spans.map(({ queue, from, to }) => admin.messages.read(queue, from, to, tags, 'TAG', perPull, onExpired)),
+      ),
+    );
     const total = tags === undefined ? spans.reduce((sum, { from, to }) => sum + to - from, 0) : undefined;
-    return writeMessages(context, inStoreOrder(queues), { file, overwrite }, total);
+    return writeMessages(context, messages, { file, overwrite }, total);
   },
 });

@@ -1,7 +1,10 @@
+import { getHeapStatistics } from 'node:v8';
 import { ClientError } from '@batonmq/admin';
 
 /** The largest body, 64 MiB, as JSON escapes, and its properties. */
 const MAX_LINE_BYTES = 400 * 2 ** 20;
+/** A line is in the heap as text and as parsed values, each with up to two bytes per character. The rest is spare. */
+const HEAP_PER_BYTE = 8;
 const LINE_FEED = 0x0a;
 
 /**
@@ -19,6 +22,7 @@ export async function* readLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<
 
 class LineSplitter {
   private readonly decoder = new TextDecoder('utf-8', { fatal: true });
+  private readonly maxBytes = Math.min(MAX_LINE_BYTES, Math.floor(getHeapStatistics().heap_size_limit / HEAP_PER_BYTE));
   private pieces: Buffer[] = [];
   private bytes = 0;
 
@@ -38,13 +42,17 @@ class LineSplitter {
 
   /** Reports a line as soon as it is too long, and keeps no more of it. */
   private *add(piece: Buffer): Generator<ReadLine> {
-    if (this.bytes > MAX_LINE_BYTES || piece.length === 0) return;
+    if (this.bytes > this.maxBytes || piece.length === 0) return;
     this.bytes += piece.length;
     this.pieces.push(piece);
-    if (this.bytes <= MAX_LINE_BYTES) return;
+    if (this.bytes <= this.maxBytes) return;
     this.pieces = [];
     yield () => {
-      throw new ClientError('INVALID_PAYLOAD', `expected at most ${MAX_LINE_BYTES} bytes, found more`);
+      const hint =
+        this.maxBytes < MAX_LINE_BYTES
+          ? 'a longer line needs a larger --max-old-space-size in NODE_OPTIONS'
+          : undefined;
+      throw new ClientError('INVALID_PAYLOAD', `expected at most ${this.maxBytes} bytes, found more`, { hint });
     };
   }
 
@@ -52,7 +60,7 @@ class LineSplitter {
     const { pieces, bytes } = this;
     this.pieces = [];
     this.bytes = 0;
-    if (bytes <= MAX_LINE_BYTES) yield () => this.decode(pieces.length === 1 ? pieces[0] : Buffer.concat(pieces));
+    if (bytes <= this.maxBytes) yield () => this.decode(pieces.length === 1 ? pieces[0] : Buffer.concat(pieces));
   }
 
   private decode(bytes: Buffer | undefined): string {

@@ -78,7 +78,7 @@ export const consumeMessage = topicReading({
   },
   topicOf: ({ topic, brokerName }) => (brokerName === undefined ? topic : undefined),
   async run({ admin }, { topic, brokerName, queueId, offset, begin, end, count }) {
-    await admin.messages.requireReadable(topic);
+    await admin.messages.requireReadable(topic, brokerName);
     const queues = (await admin.messages.ranges(topic)).filter(
       (queue) =>
         (brokerName === undefined || queue.brokerName === brokerName) &&
@@ -91,7 +91,7 @@ export const consumeMessage = topicReading({
     for (const queue of queues) {
       const from = offset ?? (begin === undefined ? queue.minOffset : await admin.messages.offsetAt(queue, begin));
       const to = end === undefined ? queue.maxOffset : await admin.messages.offsetAt(queue, end + 1);
-      spans.push({ queue, from, to: Math.min(to, from + count) });
+      spans.push({ queue, from: Math.max(from, queue.minOffset), to: Math.min(to, from + count) });
     }
     return print(readSpans(admin, spans), undefined, true);
   },
@@ -107,13 +107,15 @@ export const queryCq = subcommand({
     group: text('-g, --consumer <name>', 'also evaluate the filter of this group'),
   },
   async run({ admin }, { topic, queueId, index, count, broker, group }) {
-    await admin.messages.requireReadable(topic);
     const queues = await admin.messages.queues(topic);
     const { brokers } = await admin.clusterInfo();
     const isMeant = (name: string): boolean =>
       broker === undefined || broker === name || [...(brokers.get(name)?.values() ?? [])].includes(broker);
     const queue = queues.find((one) => one.queueId === queueId && isMeant(one.brokerName));
-    if (queue === undefined) throw new ClientError('NOT_FOUND', `${topic} has no queue ${queueId}`);
+    if (queue === undefined) {
+      await admin.messages.requireReadable(topic);
+      throw new ClientError('NOT_FOUND', `${topic} has no queue ${queueId}`);
+    }
     const entries = (await admin.messages.consumeQueue(queue, index, count, group)) as {
       queueData?: { physicOffset: number; physicSize: number; tagsCode: number }[];
       maxQueueIndex?: number;

@@ -1,6 +1,6 @@
 import { ClientError, type Delivery, type KeySearch } from '@batonmq/admin';
-import { isHeldFor, messageJson } from '@batonmq/admin/internals';
-import { flag, requiredText, requiredInteger, text, time, integerOr, trueOrFalse } from '../cli/flags';
+import { hasKeyedQueue, isHeldFor, messageJson } from '@batonmq/admin/internals';
+import { flag, requiredText, requiredInteger, text, time, integer, trueOrFalse, type Flag } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import { messagesView } from '../output/message';
 import { jsonLines, table, timeText, type View } from '../output/view';
@@ -38,6 +38,8 @@ async function resend({ admin }: Context, messages: readonly Delivery[], name: s
       hint: 'name that topic; for dead letters, use redriveDeadLetters',
     });
   }
+  const keyRefusal = messages.some(hasKeyedQueue) ? await admin.messages.keyRefusal(name) : undefined;
+  if (keyRefusal !== undefined) throw keyRefusal;
   const copies = [];
   for (const message of messages) {
     copies.push({ ...(await admin.messages.resend(message, name)), messageId: message.messageId });
@@ -55,6 +57,39 @@ const between = (begin: number | undefined, end: number | undefined): KeySearch 
   ...(end === undefined ? {} : { endMs: end }),
 });
 
+/** @throws ClientError BAD_OPTION unless the options name one way to deliver a message again, or none */
+function checkRedelivery(group: string | undefined, clientId: string | undefined, sends = false): void {
+  if ((group === undefined) !== (clientId === undefined)) {
+    throw new ClientError('BAD_OPTION', 'expected both -g and -d to redeliver a message, found only one of them');
+  }
+  if (sends && group !== undefined) throw new ClientError('BAD_OPTION', 'expected either -s true, or -g and -d');
+}
+
+const DEFAULT_MAX = 64;
+const maxFlag = (definition: string, what: string): Flag<number | undefined> =>
+  integer(definition, `maximum number of ${what} (default: ${DEFAULT_MAX}, and it fails if there are more)`);
+
+/** Runs a search that has a limit. An incomplete result fails, unless it has all that the user asked for. */
+async function limited(
+  { printNote }: Context,
+  max: number | undefined,
+  search: (limits: KeySearch) => Promise<View & { readonly count: number }>,
+): Promise<View> {
+  let isTruncated = false;
+  const onTruncated = (): void => {
+    isTruncated = true;
+  };
+  const { count, ...view } = await search({ max: max ?? DEFAULT_MAX, onTruncated });
+  if (!isTruncated) return view;
+  const isFull = count >= (max ?? DEFAULT_MAX);
+  printNote(
+    isFull
+      ? `mqadmin: only the newest ${count} are shown (raise --maxNum, or narrow the period)`
+      : 'mqadmin: some may be missing, because one second has more of them than the key index returns, and the queues could not be read (that needs the permissions of exportMessages)',
+  );
+  return { ...view, failed: max === undefined || !isFull };
+}
+
 export const queryMsgById = topicReading({
   flags: {
     topic,
@@ -67,6 +102,7 @@ export const queryMsgById = topicReading({
   topicOf: (options) => options.topic,
   isLookup: true,
   async run(context, { topic: name, id, group, clientId, sends, format: charset }) {
+    checkRedelivery(group, clientId, sends);
     const withHeld = clientId === undefined && sends !== true;
     const found: Delivery[][] = [];
     for (const one of id.split(',')) found.push(await context.admin.messages.byId(name, one.trim(), { withHeld }));
@@ -89,6 +125,7 @@ export const queryMsgByUniqueKey = topicReading({
   topicOf: (options) => options.topic,
   isLookup: true,
   async run(context, { topic: name, id, all, begin, end, group, clientId }) {
+    checkRedelivery(group, clientId);
     const found = await context.admin.messages.byMessageId(name, id, {
       ...between(begin, end),
       withHeld: clientId === undefined,
@@ -106,24 +143,32 @@ export const queryMsgByKey = topicReading({
     key: requiredText('-k, --msgKey <key>', 'message key'),
     begin: time('-b, --beginTimestamp <time>', 'stored since'),
     end: time('-e, --endTimestamp <time>', 'stored until'),
-    max: integerOr(64, '-m, --maxNum <count>', 'maximum number of messages'),
+    max: maxFlag('-m, --maxNum <count>', 'messages'),
     kind: text('-p, --keyType <K|T>', 'search by key (K) or by tags (T)'),
     cluster,
   },
   topicOf: (options) => options.topic,
-  async run({ admin }, { topic: name, key, begin, end, max, kind }) {
-    const find = kind === 'T' ? 'byTags' : 'byKey';
-    const found = await admin.messages[find](name, key, { max, withHeld: kind !== 'T', ...between(begin, end) });
-    if (found.length === 0) throw new ClientError('NOT_FOUND', `${name} has no message with ${key}`);
-    const { lines } = table(found, {
-      '#Message ID': ({ messageId }) => messageId,
-      '#Broker Name': ({ brokerName }) => brokerName,
-      '#QID': (one) => (isHeldFor(one, name) ? undefined : one.queueId),
-      '#Offset': (one) => (isHeldFor(one, name) ? undefined : one.queueOffset),
-      '#Stored': ({ storeTimestamp }) => timeText(storeTimestamp),
-    });
-    return { json: found.map((message) => messageJson(message)), lines };
-  },
+  run: (context, { topic: name, key, begin, end, max, kind = 'K' }) =>
+    limited(context, max, async (limits) => {
+      if (kind !== 'K' && kind !== 'T') {
+        throw new ClientError('BAD_OPTION', `--keyType: expected K or T, found ${JSON.stringify(kind)}`);
+      }
+      const find = kind === 'T' ? 'byTags' : 'byKey';
+      const found = await context.admin.messages[find](name, key, {
+        ...limits,
+        withHeld: kind !== 'T',
+        ...between(begin, end),
+      });
+      if (found.length === 0) throw new ClientError('NOT_FOUND', `${name} has no message with ${key}`);
+      const { lines } = table(found, {
+        '#Message ID': ({ messageId }) => messageId,
+        '#Broker Name': ({ brokerName }) => brokerName,
+        '#QID': (one) => (isHeldFor(one, name) ? undefined : one.queueId),
+        '#Offset': (one) => (isHeldFor(one, name) ? undefined : one.queueOffset),
+        '#Stored': ({ storeTimestamp }) => timeText(storeTimestamp),
+      });
+      return { json: found.map((message) => messageJson(message)), lines, count: found.length };
+    }),
 });
 
 export const queryMsgByOffset = subcommand({
@@ -152,23 +197,25 @@ export const queryMsgTraceById = topicReading({
     traceTopic: text('-t, --traceTopic <name>', 'trace topic (default: RMQ_SYS_TRACE_TOPIC)'),
     begin: time('-b, --beginTimestamp <time>', 'since'),
     end: time('-e, --endTimestamp <time>', 'until'),
-    max: integerOr(64, '-c, --maxNum <count>', 'maximum number of traces'),
+    max: maxFlag('-c, --maxNum <count>', 'traces'),
   },
   topicOf: ({ traceTopic }) => traceTopic ?? 'RMQ_SYS_TRACE_TOPIC',
-  async run({ admin }, { id, traceTopic, begin, end, max }) {
-    const traces = await admin.messages.traces(id, { traceTopic, max, ...between(begin, end) });
-    if (traces.length === 0) {
-      throw new ClientError('NOT_FOUND', `there is no trace of ${id}`, {
-        hint: 'tracing must be enabled in the clients',
+  run: (context, { id, traceTopic, begin, end, max }) =>
+    limited(context, max, async (limits) => {
+      const traces = await context.admin.messages.traces(id, { traceTopic, ...limits, ...between(begin, end) });
+      if (traces.length === 0) {
+        throw new ClientError('NOT_FOUND', `there is no trace of ${id}`, {
+          hint: 'tracing must be enabled in the clients',
+        });
+      }
+      const view = table(traces, {
+        '#Type': ({ type }) => type,
+        '#Group': ({ group }) => group,
+        '#ClientHost': ({ clientHost }) => clientHost,
+        '#Time': ({ atMs }) => timeText(atMs),
+        '#CostTimes': ({ costMs }) => `${costMs}ms`,
+        '#Status': ({ isOk }) => (isOk ? 'success' : 'failed'),
       });
-    }
-    return table(traces, {
-      '#Type': ({ type }) => type,
-      '#Group': ({ group }) => group,
-      '#ClientHost': ({ clientHost }) => clientHost,
-      '#Time': ({ atMs }) => timeText(atMs),
-      '#CostTimes': ({ costMs }) => `${costMs}ms`,
-      '#Status': ({ isOk }) => (isOk ? 'success' : 'failed'),
-    });
-  },
+      return { ...view, count: traces.length };
+    }),
 });

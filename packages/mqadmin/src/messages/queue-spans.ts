@@ -1,5 +1,6 @@
 import { ClientError, type Admin, type Delivery } from '@batonmq/admin';
 import { mapLimited, type RoutedQueue } from '@batonmq/admin/internals';
+import { withAdvice } from '../cli/with-advice';
 import { timeText } from '../output/view';
 
 /** The offsets of a queue from `from` up to, but not including, `to`. */
@@ -41,5 +42,22 @@ export async function spansOf(admin: Admin, topic: string, period: Period, paren
 
 /** Reads one span after the other. */
 export async function* readSpans(admin: Admin, spans: readonly QueueSpan[], tags?: string): AsyncGenerator<Delivery> {
-  for (const { queue, from, to } of spans) yield* admin.messages.read(queue, from, to, tags);
+  yield* failingIfExpired(async function* (onExpired) {
+    for (const { queue, from, to } of spans) {
+      yield* admin.messages.read(queue, from, to, tags, 'TAG', undefined, onExpired);
+    }
+  });
+}
+
+/** Fails only at the end, because the other messages may be about to expire too. */
+export async function* failingIfExpired(
+  read: (onExpired: (error: ClientError) => void) => AsyncIterable<Delivery>,
+): AsyncGenerator<Delivery> {
+  let first: ClientError | undefined;
+  let count = 0;
+  yield* read((error) => {
+    first ??= error;
+    count++;
+  });
+  if (first !== undefined) throw count === 1 ? first : withAdvice(first, `${count} ranges of offsets are missing`);
 }

@@ -24,23 +24,34 @@ export class Scene {
   /** What `nodeHost` returns, so that mqadmin runs in the simulation. */
   static operator: Host;
 
-  readonly cluster = new SimulatedCluster({
-    seed: 1,
-    controllers: 1,
-    brokers: 2,
-    brokerProperties: ACCESS_CONTROL,
-    traceLevel: 'none',
-  });
-  readonly groupB = this.cluster.addReplicaGroup('broker-b', 2);
+  readonly cluster: SimulatedCluster;
+  readonly groupB: ReturnType<SimulatedCluster['addReplicaGroup']>;
   private readonly directory = mkdtempSync(`${tmpdir()}/batonmq-conditions-`);
   private readonly names: Record<string, string> = { directory: this.directory };
+  private isCommandRunning = false;
 
-  async start(): Promise<void> {
+  constructor(brokerProperties: Record<string, string> = {}) {
+    this.cluster = new SimulatedCluster({
+      seed: 1,
+      controllers: 1,
+      brokers: 2,
+      brokerProperties: { ...ACCESS_CONTROL, ...brokerProperties },
+      traceLevel: 'none',
+    });
+    this.groupB = this.cluster.addReplicaGroup('broker-b', 2);
+  }
+
+  /** Without topics and clients. */
+  async startCluster(): Promise<void> {
     Scene.operator = this.cluster.client('operator');
-    writeFileSync(`${this.directory}/topics.json`, '[{"topicName":"listed","readQueueNums":1,"writeQueueNums":1}]');
-    writeFileSync(`${this.directory}/groups.json`, '[{"groupName":"listed"}]');
     await this.cluster.start();
     await this.recover();
+  }
+
+  async start(): Promise<void> {
+    writeFileSync(`${this.directory}/topics.json`, '[{"topicName":"listed","readQueueNums":1,"writeQueueNums":1}]');
+    writeFileSync(`${this.directory}/groups.json`, '[{"groupName":"listed"}]');
+    await this.startCluster();
     for (const line of [
       'updateTopic -c DefaultCluster -t orders -r 1 -w 1',
       'updateTopic -c DefaultCluster -t spare -r 1 -w 1',
@@ -66,17 +77,20 @@ export class Scene {
     return this.groupB.find(({ service }) => service?.role.current === 'master');
   }
 
-  /** Starts the brokers of `broker-b` that are down, and waits until both are in sync. */
+  /** Starts the brokers that are down, and waits until all are in sync. */
   async recover(): Promise<void> {
-    for (const node of this.groupB) if (!node.machine.running) node.start();
-    const isInSync = () => this.masterOfB?.service?.replication?.state().syncStateSet.length === 2;
-    await this.cluster.until('broker-b is in sync', LIMIT_MS, isInSync);
+    for (const node of [...this.cluster.brokers, ...this.groupB]) if (!node.machine.running) node.start();
+    const isInSync = () =>
+      [this.cluster.master, this.masterOfB].every(
+        (one) => one?.service?.replication?.state().syncStateSet.length === 2,
+      );
+    await this.cluster.until('both groups are in sync', LIMIT_MS, isInSync);
     await this.cluster.world.run(2000);
   }
 
   fill(text: string, group: GroupKind = 'pull'): string {
     const { cluster } = this;
-    const master = cluster.master!;
+    const master = cluster.master ?? cluster.brokers[0]!;
     const names: Record<string, unknown> = {
       ...this.names,
       a: master.address,
@@ -90,9 +104,29 @@ export class Scene {
     return text.replace(/\{(\w+)\}/g, (_, name: string) => String(names[name]));
   }
 
+  /** Runs a line, and calls `fault` while the command waits. @returns `isHit`: whether it did so before the end */
+  async runWith(
+    line: string,
+    afterMs: number,
+    fault: () => void,
+  ): Promise<{ code: number; text: string; isHit: boolean }> {
+    let isHit = false;
+    const cancel = this.cluster.world.after(afterMs, () => {
+      isHit = this.isCommandRunning;
+      fault();
+    });
+    const result = await this.run(line);
+    cancel();
+    return { ...result, isHit };
+  }
+
   /** Runs a line as it is, without `-n`. */
   async type(words: readonly string[], user = 'admin'): Promise<{ code: number; text: string }> {
-    const { code, out, error } = await this.finish(mqadmin(...words, '--accessKey', user, '--secretKey', 'secret'));
+    this.isCommandRunning = true;
+    const running = mqadmin(...words, '--accessKey', user, '--secretKey', 'secret').finally(() => {
+      this.isCommandRunning = false;
+    });
+    const { code, out, error } = await this.finish(running);
     return { code, text: error + out };
   }
 
@@ -106,7 +140,11 @@ export class Scene {
     return text;
   }
 
-  private async finish<T>(work: Promise<T>): Promise<T> {
+  optionsOf(name: string): { host: Host; nameServers: string; credentials: typeof ADMIN } {
+    return { host: this.cluster.client(name), nameServers: this.cluster.namesrvAddress, credentials: ADMIN };
+  }
+
+  async finish<T>(work: Promise<T>): Promise<T> {
     let hasEnded = false;
     const end = (): void => {
       hasEnded = true;
@@ -117,13 +155,13 @@ export class Scene {
   }
 
   private async startClients(): Promise<void> {
-    const optionsOf = (name: string) => ({
-      host: this.cluster.client(name),
-      nameServers: this.cluster.namesrvAddress,
-      credentials: ADMIN,
+    const groupOf = (group: GroupKind) => ({
+      ...this.optionsOf(group),
+      group,
+      topic: 'orders',
+      from: 'first' as const,
     });
-    const groupOf = (group: GroupKind) => ({ ...optionsOf(group), group, topic: 'orders', from: 'first' as const });
-    const producer = new Producer({ ...optionsOf('shop'), group: 'shop' });
+    const producer = new Producer({ ...this.optionsOf('shop'), group: 'shop' });
     for (const brokerName of ['broker-a', 'broker-b']) {
       for (const keys of ['first', ...Array<string>(FILLERS).fill('filler'), 'bad', 'last']) {
         const { messageId } = await producer.send({
@@ -146,7 +184,7 @@ export class Scene {
     const pull = new Consumer(groupOf('pull'), failBad).on('error', () => {});
     const broadcasting = new Consumer({ ...groupOf('broadcasting'), broadcast: true }, () => {}).on('error', () => {});
     const pop = new SimpleConsumer(groupOf('pop')).on('error', () => {});
-    const lite = new LiteConsumer({ ...optionsOf('lite'), group: 'lite', topic: 'chats' }, () => {}).on(
+    const lite = new LiteConsumer({ ...this.optionsOf('lite'), group: 'lite', topic: 'chats' }, () => {}).on(
       'error',
       () => {},
     );

@@ -407,7 +407,7 @@ interopSuite('the console tells the truth', ['chromium', 'jdk', 'maven'], () => 
       const { tab, cluster } = scene;
       await cluster.b.kill();
       await tab.page.goto('/topics/orders');
-      await tab.sees('No response from broker-b');
+      await tab.sees('No complete result from broker-b');
       expect(await tab.value('Messages')).toMatch(/^≥ \d/);
       await tab.check('partial');
       await cluster.b.start();

@@ -150,7 +150,7 @@ export function outageTests(scene: Scene<LocalCluster>): void {
     await tab.click('Topics');
     for (const { name } of brokers) await cluster.kill(name, 'SIGSTOP');
     try {
-      await tab.sees('No response from broker-a');
+      await tab.sees('No complete result from broker-a');
       await tab.sees('No working master in broker-a');
       await tab.check('topics-unreachable');
       await tab.page.goto('about:blank');

@@ -104,8 +104,8 @@ export function Loaded<T extends object>({
       {error && <ErrorNotice error={error} retry={() => void refetch()} />}
       {!isGone && <OldData query={query} />}
       {unreachable.length > 0 && (
-        <Notice tone="warning" title={t('No response from {names}', { names: unreachable.join(', ') })}>
-          <p>{t('Its data is missing here.')}</p>
+        <Notice tone="warning" title={t('No complete result from {names}', { names: unreachable.join(', ') })}>
+          <p>{t('Its data may be missing here: it does not respond, has no master, or has no read permission.')}</p>
         </Notice>
       )}
       {data === undefined

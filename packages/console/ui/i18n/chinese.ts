@@ -52,7 +52,9 @@ export const chinese = {
   'No response from {names}': '{names} 无响应',
   'No working master in {names}': '{names} 没有可用的主节点',
   'Its queues accept no messages, and its data may be missing here.': '其队列无法写入消息，此处可能缺少其数据。',
-  'Its data is missing here.': '此处缺少其数据。',
+  'No complete result from {names}': '{names} 的结果不完整',
+  'Its data may be missing here: it does not respond, has no master, or has no read permission.':
+    '此处可能缺少其数据：它无响应、没有主节点，或没有读权限。',
   'Nothing matches the search.': '没有符合条件的结果。',
   '{from}–{to} of {total}': '第 {from}–{to} 条，共 {total} 条',
   'Previous page': '上一页',

@@ -78,8 +78,8 @@ export function ScanResults({ filter }: { filter: Omit<InputOf<'scan'>, 'max' | 
     <Card title={t('Results')} note={note} actions={toggle}>
       {error && <ErrorNotice error={error} />}
       {page.unreachable.length > 0 && (
-        <Notice tone="warning" title={t('No response from {names}', { names: page.unreachable.join(', ') })}>
-          <p>{t('Its data is missing here.')}</p>
+        <Notice tone="warning" title={t('No complete result from {names}', { names: page.unreachable.join(', ') })}>
+          <p>{t('Its data may be missing here: it does not respond, has no master, or has no read permission.')}</p>
         </Notice>
       )}
       <MessageTable key={starts.length} rows={page.items} empty={empty} />

@@ -1,7 +1,6 @@
 import { Readable } from 'node:stream';
 import { REMEDY_COMMANDS, commandLine, locatedCommand } from '@batonmq/admin/internals';
 import { allEntries } from '../../src/cli/command-registry';
-import { ExitCode } from '../../src/cli/exit-code';
 import { QUERIES } from '../../src/cli/queries';
 import { ROWS, type Row } from './rows';
 import { GROUP_KINDS, Scene, type GroupKind } from './scene';
@@ -21,6 +20,15 @@ const KIND_NAMES: Partial<Record<GroupKind, RegExp>> = {
   pop: /a pop consumer/,
   broadcasting: /broadcasts|broadcast and/,
   lite: /is a lite group/,
+};
+
+/** The remedies for a state that the scene does not have, and what they say then. All others must succeed. */
+const REMEDY_REFUSALS: Readonly<Record<string, RegExp>> = {
+  $removeGroup: /broker-b is still alive/,
+  $removeReplica: /broker-b, 1\] is still alive/,
+  $consumerStatus: /the brokers keep the state of a pop consumer/,
+  $showDiscarded: /no name server knows the topic TRANS_CHECK_MAX_TIME_TOPIC/,
+  $giveUpTopic: /orders has readers/,
 };
 
 let scene: Scene;
@@ -80,17 +88,20 @@ describe('with a replica group down', () => {
 
 describe('with a failover midway', () => {
   inNewScene();
-  const rows = ROWS.map((row, index) => ({ ...row, afterMs: 1 + (index % 8) }));
+  // A command that needs one group makes few requests, so the failover must come early.
+  const rows = ROWS.map((row, index) => ({ ...row, afterMs: row.spans ? 1 + (index % 8) : 1 }));
   it.each(rows)('$line is complete, or names the replica group', async (row) => {
-    const master = scene.masterOfB!;
-    const cancel = scene.cluster.world.after(row.afterMs, () => void (row.spans && master.kill()));
-    const result = await scene.run(row.line);
-    cancel();
-    if (!master.machine.running) await scene.recover();
+    const master = row.spans ? scene.masterOfB! : scene.cluster.master!;
+    const { isHit, ...result } = await scene.runWith(row.line, row.afterMs, () => master.kill());
     const isDone = isComplete(row, result);
+    if (!master.machine.running) await scene.recover();
     // Later rows need its effect.
     if (!isDone) await scene.run(row.line);
-    check(result, isDone || (row.spans && namesGroupB(result) && (result.code !== 0 || row.marksGaps === true)));
+    expect(isHit).toBe(row.isOffline !== true);
+    const namesGroup = row.spans
+      ? namesGroupB(result)
+      : [master.address, 'broker-a'].some((one) => result.text.includes(one));
+    check(result, isDone || (namesGroup && (result.code !== 0 || row.marksGaps === true)));
   });
 });
 
@@ -114,6 +125,19 @@ describe('for each kind of consumer group', () => {
     const result = await scene.run(scene.fill(row.line, row.group));
     check(result, isComplete(row, result, row.group) || KIND_NAMES[row.group]?.test(result.text) === true);
   });
+
+  const deadLetterLines = [
+    'listDeadLetters',
+    'exportDeadLetters',
+    'redriveDeadLetters -t spare',
+    'discardDeadLetters --all',
+  ];
+  it.each(
+    GROUP_KINDS.filter((group) => group !== 'pull').flatMap((group) => deadLetterLines.map((line) => [line, group])),
+  )('%s leaves the letters of others to a %s group', async (line, group) => {
+    expect(await scene.run(`${line} -g ${group}`)).toEqual({ code: 0, text: expect.not.stringContaining('bad of') });
+    expect((await scene.must('listDeadLetters -g pull')).match(/bad of/g)).toHaveLength(2);
+  });
 });
 
 describe('a printed command, without NAMESRV_ADDR', () => {
@@ -133,25 +157,30 @@ describe('a printed command, without NAMESRV_ADDR', () => {
     expect(await scene.type(wordsOf(line))).toMatchObject({ code: 0 });
   });
 
-  it.each(Object.entries(REMEDY_COMMANDS))('of the remedy %s is valid and reaches the cluster', async (_, template) => {
-    const { namesrvAddress, controllerAddress } = scene.cluster;
-    const values: Record<string, string> = {
-      nameServerList: namesrvAddress,
-      controllerList: controllerAddress,
-      cluster: 'DefaultCluster',
-      name: 'broker-b',
-      brokerName: 'broker-b',
-      address: scene.fill('{b}'),
-      group: 'pop',
-      topic: 'orders',
-      queueId: '0',
-    };
-    const command = template
-      .split(' ')
-      .map((word) => word.replace(/\{(\w+)\}/g, (__, name: string) => values[name] ?? '1'));
-    const result = await scene.type(wordsOf(commandLine(locatedCommand(command, namesrvAddress))));
-    check(result, result.code !== ExitCode.USAGE && result.code !== ExitCode.UNREACHABLE);
-  });
+  it.each(Object.entries(REMEDY_COMMANDS))(
+    'of the remedy %s is valid and reaches the cluster',
+    async (remedy, template) => {
+      const { namesrvAddress, controllerAddress } = scene.cluster;
+      const values: Record<string, string> = {
+        nameServerList: namesrvAddress,
+        controllerList: controllerAddress,
+        cluster: 'DefaultCluster',
+        name: 'broker-b',
+        brokerName: 'broker-b',
+        address: scene.fill('{b}'),
+        group: 'pop',
+        topic: 'orders',
+        queueId: '0',
+        workWord: 'open-transactions',
+      };
+      const command = template
+        .split(' ')
+        .map((word) => word.replace(/\{(\w+)\}/g, (__, name: string) => values[name] ?? '1'));
+      const result = await scene.type(wordsOf(commandLine(locatedCommand(command, namesrvAddress))));
+      const refusal = REMEDY_REFUSALS[remedy];
+      check(result, refusal === undefined ? result.code === 0 : result.code !== 0 && refusal.test(result.text));
+    },
+  );
 });
 
 describe('the state of a message', () => {

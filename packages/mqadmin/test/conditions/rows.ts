@@ -9,6 +9,8 @@ export interface Row {
   readonly refusal?: RegExp;
   /** It succeeds with a result that marks what is missing. */
   readonly marksGaps?: boolean;
+  /** It ends without a request, so that no failover can meet it. */
+  readonly isOffline?: boolean;
 }
 
 const all = (line: string, ...shows: string[]): Row => ({ line, spans: true, shows });
@@ -60,7 +62,7 @@ export const ROWS: readonly Row[] = [
   all('consumeMessage -t orders', ...ORDERS),
   one('queryCq -t orders -q 0 -i 0 -b broker-a', 'min: 0'),
   all('exportMessages -t orders', ...ORDERS),
-  refused('exportTruncatedMessages {directory}', /no store/),
+  { ...refused('exportTruncatedMessages {directory}', /no store/), isOffline: true },
   marking('clusterList', ...NAMES),
   marking('statsAll', 'orders', 'only-b'),
   marking(`brokerStatus ${C}`, ...MASTERS),
@@ -138,7 +140,7 @@ export const ROWS: readonly Row[] = [
   one('addWritePerm -b broker-a'),
   one('updateControllerConfig -k scanNotActiveBrokerInterval -v 500'),
   one('saveControllerState -f {directory}/state.json --overwrite', 'saved'),
-  one('restoreControllerState -f {directory}/state.json --dry-run'),
+  { ...one('restoreControllerState -f {directory}/state.json --dry-run'), isOffline: true },
   refused('addControllerPeer -i n0 -p 10.9.9.9:9878', /n0/),
   refused('removeControllerPeer -i n0', /n0|last|only/),
   refused(`cleanBrokerMetadata ${C} -bn broker-a`, /alive/),

@@ -212,6 +212,8 @@ interopSuite('the systemd page', ['namespaces', 'systemd', 'cgroup2'], () => {
   });
 
   it('retires the group', async () => {
+    // No group reads the topic, so it never drains.
+    await operate('mqadmin giveUpMessages -b broker-a -t Orders');
     await operate(procedure('Retire a group').replace('stop broker-n1', 'stop broker-n2; stop broker-n1'));
     expect(await operate('replicas || true')).toContain('does not know the broker name');
   });

@@ -195,15 +195,21 @@ export class EndTransaction {
     return { message: withoutDeletedLmqs(topics, message), offset: copy?.queueOffset ?? end.tranStateTableOffset };
   }
 
-  /** A full disk may have moved the half message. @throws NotCached */
+  /** A full disk may have moved the half message. @throws NotCached; RequestRejected until the copy is confirmed */
   private lastCopyOf({ commitLogOffset, transactionId, msgId }: End): StoredMessage | undefined {
     const { store } = this.deps;
     const id = transactionId || msgId;
     if (!id) return undefined;
+    const isCopy = (message: StoredMessage): boolean => isMovedFrom(message, commitLogOffset);
+    const unindexed = store.reads.attempt(() => store.queryUnindexed(HALF_TOPIC, id, COPIES_EXAMINED));
+    const pending = unindexed.map((record) => decodeMessage(record)).filter(isCopy);
+    if (pending.some(({ physicalOffset }) => physicalOffset >= store.dispatchedOffset())) {
+      throw new RequestRejected(ResponseCode.SYSTEM_BUSY, 'the half message is being moved to free disk space; retry');
+    }
     const { records } = store.reads.attempt(() =>
       store.queryByKey(HALF_TOPIC, id, COPIES_EXAMINED, 0, Number.MAX_SAFE_INTEGER),
     );
-    return records.map((record) => decodeMessage(record)).findLast((copy) => isMovedFrom(copy, commitLogOffset));
+    return records.map((record) => decodeMessage(record)).findLast(isCopy);
   }
 
   private checked(message: StoredMessage, end: End, request: RemotingCommand, peer: Peer): Half {

@@ -29,7 +29,7 @@ it('kept messages have their ids, offsets and times, and every query finds them'
   expect(
     await at.run(messages.atLogOffset({ address: at.address, brokerName: 'broker-a' }, third.physicalOffset, 'audit')),
   ).toEqual(third);
-  expect(await at.run(messages.byId('audit', third.id))).toEqual([third]);
+  expect(await at.run(messages.byId('audit', third.messageId))).toEqual([third]);
   expect(await at.run(messages.byKey('audit', 'a2'))).toEqual([third]);
   expect(await at.run(messages.offsetAt(queue!, third.storeTimestamp))).toBe(2);
 });

@@ -59,6 +59,8 @@ describe('a full disk', () => {
     const controllerProperties = { enableElectUncleanMaster: 'true' };
     const site = await ThreeMachines.start({ brokerProperties: ONE_COPY, controllerProperties });
     site.cluster.partition(['broker-1'], ['broker-2', 'broker-3']);
+    // A slave that has everything could take over in a clean election.
+    await site.until('both slaves lag', 30_000, () => site.members.length === 1);
     site.occupy(1, 0.93);
     await site.pass(40_000);
     expect(site.epoch).toBe(1);

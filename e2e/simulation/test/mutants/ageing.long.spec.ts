@@ -71,7 +71,7 @@ const SLIPS = Array.from({ length: 10 }, (_, index) =>
 itDetects({
   name: 'a pop during a slip of the clock holds the log for a year',
   script: {
-    cluster: { brokerProperties: FILE_SIZES },
+    cluster: { brokerProperties: { ...FILE_SIZES, keepFilesInNewGroup: 'false' } },
     settings: ['days', 'retention'],
     workloads: ['pop'],
     rounds: [round(5500, ...SLIPS), { ...round(300), skipMs: 3 * DAY_MS }],

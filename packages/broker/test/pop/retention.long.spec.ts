@@ -14,6 +14,7 @@ const SETTINGS = {
   brokerIP1: '10.0.0.1',
   storePathRootDir: '/store',
   fileReservedTime: '0',
+  keepFilesInNewGroup: 'false',
   mappedFileSizeCommitLog: '65536',
   mappedFileSizeConsumeQueue: '20000',
   mappedFileSizeTimerLog: '52000',

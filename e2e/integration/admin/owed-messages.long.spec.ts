@@ -194,7 +194,7 @@ describe('groups that pop', () => {
     const { waits } = observer(at.cluster);
     await at.send('a');
     const deliveries = await at.pop({ order: true, invisibleTime: 60_000 });
-    expect(await waits()).toEqual(['1 billing Orders']);
+    expect(await waits()).toEqual(['1 billing Orders', 'popped messages']);
     await at.ack(...deliveries);
     expect(await waits()).toEqual(DRAINED);
   });

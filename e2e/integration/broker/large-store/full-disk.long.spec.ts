@@ -196,7 +196,7 @@ describe('the files that a slave copies', () => {
 
   // The slave does not trust its own clock for an hour, so it deletes them only when it would delete early.
   it.each(['has deleted', 'still has'])('do not fill a disk with expired files that the master %s', async (master) => {
-    const cold = await ColdGroup.start(1, KEYS);
+    const cold = await ColdGroup.start(1, { ...KEYS, keepFilesInNewGroup: 'false' });
     const { slave } = cold.group;
     const { disk } = slave.machine;
     await cold.run(cold.send('Orders', 0, { TIMER_DELAY_SEC: 1 }));

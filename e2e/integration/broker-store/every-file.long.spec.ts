@@ -158,6 +158,7 @@ class Trial {
   private async electAndCheck(node: BrokerNode): Promise<void> {
     const { cluster } = this.group;
     await this.whenComplete();
+    await cluster.until('the kept files are checked', 10_000, () => node.service!.core.kept.state !== 'incomplete');
     await cluster.world.run(1000);
     const brokerId = String(node.service!.core.role.replicaId);
     const header = { clusterName: 'DefaultCluster', brokerName: 'broker-a', brokerId, designateElect: 'true' };

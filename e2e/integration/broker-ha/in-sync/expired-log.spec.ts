@@ -51,6 +51,25 @@ describe('a replica that was away for longer than the retention', () => {
     expect([...series]).not.toEqual([]);
   });
 
+  it('does not wait for the clients whose requests it forwards', async () => {
+    const { group, absent } = await withAbsent('slave');
+    const host = group.cluster.client('stale-route');
+    const commit = {
+      code: RequestCode.UPDATE_CONSUMER_OFFSET,
+      header: { consumerGroup: 'billing', topic: 'Orders', queueId: '0', commitOffset: '3' },
+    };
+    absent.start();
+    const { local, core } = absent.service!;
+    // The first client is there before the slave starts over, and the second one stays.
+    const near = new RemotingClient(core.host, { local });
+    const far = new RemotingClient(host);
+    core.host.timers.every(5, () => void near.invoke(local.address, commit, 1000).catch(() => {}));
+    host.timers.every(200, () => void far.invoke(absent.address, commit, 1000).catch(() => {}));
+    const startMs = host.clock.monotonicMs();
+    await group.inSync(2);
+    expect(host.clock.monotonicMs() - startMs).toBeLessThan(15_000);
+  });
+
   it.each(['commitlog/0', 'compaction/', 'checkpoint', 'discarding'])(
     'finishes after a power loss while it removes %s',
     async (name) => {

@@ -31,12 +31,13 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   private readonly classicMaster: ClassicMasterWatch;
   private readonly inheritedDeletions: InheritedDeletions;
   private isStopping = false;
+  private isStartingOver = false;
   private hasWarnedOfLoss = false;
 
   constructor(
     private readonly core: BrokerCore,
     private readonly lifecycleHooks: readonly LifecycleHooks[],
-    readonly startOver: (fileSize?: number) => void,
+    private readonly rebuild: (fileSize?: number) => void,
     private readonly events: RoleEvents,
     readonly port: ClientListeners,
   ) {
@@ -60,13 +61,19 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     const { registration, store, metadataSync, group } = this.core;
     this.isStopping = true;
     await group.stepDown?.(TRANSFER_TIMEOUT_MS);
-    await Promise.all(this.lifecycleHooks.map((one) => one.leave?.()));
+    // A slave that starts over is back at once, and its group lacks a replica until then.
+    if (!this.isStartingOver) await Promise.all(this.lifecycleHooks.map((one) => one.leave?.()));
     await group.retire?.(TRANSFER_TIMEOUT_MS);
     await registration.stop();
     store.fence(true);
     this.follow();
     metadataSync.stop();
     await group.stop();
+  }
+
+  startOver(fileSize?: number): void {
+    this.isStartingOver = true;
+    this.rebuild(fileSize);
   }
 
   isComplete(uncopiedBytes: number): boolean {

@@ -71,6 +71,7 @@ export class Disruptions {
   /** Polls that bring `masterChanged` up to date. */
   readonly beforeEachCheck: (() => void)[] = [];
   private masterChangedMs = -1;
+  private masterUnlistedMs = -Infinity;
   private calmSinceMs = 0;
   private startsTogetherFromMs = Infinity;
 
@@ -175,6 +176,16 @@ export class Disruptions {
   /** Call while a replica group has no master or several, and when its master changes or restarts. */
   masterChanged(): void {
     this.masterChangedMs = this.now();
+  }
+
+  /** Call after a change of master, until all running name servers list the new one. */
+  masterUnlisted(): void {
+    this.masterUnlistedMs = this.now();
+  }
+
+  /** Whether a client that asked for a route at `fromMs` or later may not have been told of a new master. */
+  mayHaveHiddenMaster(fromMs: number): boolean {
+    return (this.since(fromMs) && this.hasMasterChanged(fromMs)) || this.masterUnlistedMs >= fromMs;
   }
 
   /** Call when consumers resume after an idle period, during which duplicates could not arrive. */

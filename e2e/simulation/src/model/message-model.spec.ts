@@ -95,19 +95,26 @@ it.each([
 });
 
 it.each([
-  [900, 1],
-  [1100, 0],
-])('%i ms after a failover, an old route explains %i duplicates', (afterMs, allowed) => {
-  const { clock, disruptions, fail, model, group, deliver } = setUp();
-  group.followsMasterWithinMs = 1000;
-  disruptions.begin('switch');
-  disruptions.masterChanged();
-  disruptions.recovered();
-  clock.ms += afterMs;
-  model.add();
-  for (let count = 0; count <= allowed + 1; count++) deliver();
-  expect(fail).toHaveBeenCalledTimes(1);
-});
+  [900, 0, 1],
+  [1100, 0, 0],
+  [900, 5000, 1],
+  [1100, 5000, 0],
+])(
+  '%i ms after a new master is listed (%i ms late), an old route explains %i duplicates',
+  (afterMs, lateMs, allowed) => {
+    const { clock, disruptions, fail, model, group, deliver } = setUp();
+    group.followsMasterWithinMs = 1000;
+    disruptions.begin('switch');
+    disruptions.masterChanged();
+    disruptions.recovered();
+    clock.ms += lateMs;
+    disruptions.masterUnlisted();
+    clock.ms += afterMs;
+    model.add();
+    for (let count = 0; count <= allowed + 1; count++) deliver();
+    expect(fail).toHaveBeenCalledTimes(1);
+  },
+);
 
 it('a fault that ended before the send explains no duplicate', () => {
   const { clock, disruptions, fail, model, deliver } = setUp();

@@ -145,8 +145,7 @@ export class GroupModel {
     const { disruptions } = this.context;
     const wasInFlight =
       mayBeResent === true || this.hasUnconfirmedCommit || exposures[0].committedMs - sentMs > PROMPT_MS;
-    const mayHaveOldRoute =
-      lagMs !== undefined && disruptions.since(sentMs - lagMs) && disruptions.hasMasterChanged(sentMs - lagMs);
+    const mayHaveOldRoute = lagMs !== undefined && disruptions.mayHaveHiddenMaster(sentMs - lagMs);
     return Math.max(Number(mayHaveOldRoute), disruptions.allowedDuplicates(sentMs, exposures, wasInFlight));
   }
 

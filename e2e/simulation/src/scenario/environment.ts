@@ -146,6 +146,7 @@ export class Environment {
   watchMasters(): void {
     for (const name of this.groups.keys()) {
       let last: { service?: Broker; epoch?: number } = {};
+      let isListed = true;
       const poll = (): void => {
         const masters = this.masters(name);
         const service = masters[0]?.service;
@@ -153,6 +154,9 @@ export class Environment {
         if (masters.length !== 1 || service !== last.service || epoch !== last.epoch) this.disruptions.masterChanged();
         // Until a classic slave has found its master again, it answers with its own, older consumer offsets.
         else if (this.has('classic') && !this.isHealthy()) this.disruptions.masterChanged();
+        if (service !== last.service && last.epoch !== undefined) isListed = false;
+        isListed ||= this.isListed(name, masters[0]?.address);
+        if (!isListed) this.disruptions.masterUnlisted();
         last = { service, epoch };
       };
       this.disruptions.beforeEachCheck.push(poll);
@@ -226,6 +230,14 @@ export class Environment {
   /** The replicas that consider themselves master; a deposed one may be among them. */
   masters(brokerName: string): SimulatedNode<Broker>[] {
     return this.groups.get(brokerName)?.filter(({ service }) => service?.role.isMaster) ?? [];
+  }
+
+  /** Whether a name server runs, and all that run name this master. */
+  private isListed(brokerName: string, master: string | undefined): boolean {
+    const named = this.cluster.nameServers.flatMap(({ service }) =>
+      service === undefined ? [] : [service.groups().find((group) => group.brokerName === brokerName)?.masterAddress],
+    );
+    return master !== undefined && named.length > 0 && named.every((address) => address === master);
   }
 
   /** Every replica group has one master and all its replicas in sync. */

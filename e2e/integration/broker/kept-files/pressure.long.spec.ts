@@ -100,6 +100,34 @@ it('timers that earlier moves have gathered in one file stop no send', async () 
   expect(await at.readAudit()).toHaveLength(80);
 });
 
+it.each([1, 2])('acknowledged pops with a long invisible time stop no send: %i brokers', async (brokers) => {
+  const at = await keepingDisk({ brokers });
+  await at.cluster.createTopic('reports', 1);
+  for (const node of at.cluster.brokers) at.limitDisk(node, 0.85, 20);
+  const [busy, slow] = ['audit', 'reports'].map(
+    (topic) => new SimpleConsumer({ ...at.client, group: `${topic}-workers`, topic, invisibleMs: 3_600_000 }),
+  );
+  const bodies = await at.record(8, { topic: 'reports' });
+  const reports = await at.run(slow!.receive({ max: 8 }));
+  const { log } = at.master().store;
+
+  for (let round = 0; log.maxOffset() < 70 * log.fileSize; round++) {
+    await at.record(8);
+    for (const message of await at.run(busy!.receive({ max: 8 }))) await at.run(busy!.acknowledge(message));
+    // The acks of one pop come before and after the moves of its checkpoint.
+    if (round % 15 === 0 && reports.length > 2) await at.run(slow!.acknowledge(reports.shift()!));
+    await at.pass(1000);
+  }
+
+  expect(reports).toHaveLength(2);
+  if (brokers > 1) (await at.failOver()).start();
+  await at.pass();
+  at.age(1);
+  await at.pass();
+  expect((await at.run(slow!.receive({ max: 32 }))).map(text)).toEqual(bodies.slice(6));
+  expect(await at.run(busy!.receive({ timeoutMs: 3000 }))).toEqual([]);
+});
+
 it('a moved checkpoint does not undo a reset at a failover', async () => {
   const at = await keepingDisk();
   const bodies = await at.record(2);

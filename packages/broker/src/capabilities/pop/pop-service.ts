@@ -25,6 +25,7 @@ import { AckRequests } from './requests/ack-requests';
 import { NotificationRequests } from './requests/notification-requests';
 import { PopRequests, type PopRequestDeps } from './requests/pop-requests';
 import { RequestValidator, type RequestValidatorDeps } from './requests/request-validator';
+import { unfinishedPartOf } from './retention/unfinished-part';
 import { FutureCheckpoints } from './revive/future-checkpoints';
 import { Redelivery, type RedeliveryDeps, type RedeliverySettings } from './revive/redelivery';
 import { RetryTopics, type RetryTopicDeps, type RetryTopicSettings } from './revive/retry-topics';
@@ -165,7 +166,10 @@ export class PopService {
       reviveMachine(deps, this.reviveTopic, (log, progress) => this.leadRevival(log, progress)),
     );
     deps.pendingTimers.addEarlyReader({
-      finishedBelow: (logOffset, wallMs) => this.revival.leader?.future.finishedBelow(logOffset, wallMs),
+      finishedBelow: (logOffset, wallMs) =>
+        this.unacked.isRecovered ? this.revival.leader?.future.finishedBelow(logOffset, wallMs) : undefined,
+      partToMove: (record, wallMs) =>
+        unfinishedPartOf(record, { reviveTopic: this.reviveTopic, unacked: this.unacked, wallMs }),
     });
     this.redelivery = new Redelivery({ ...deps, readers, retryTopics, points, counts, onLoaded, onRevived }, settings);
 

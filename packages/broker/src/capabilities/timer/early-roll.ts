@@ -12,6 +12,8 @@ const NODES_PER_STEP = 2000;
 const MESSAGES_PER_STEP = 64;
 /** They are listed in memory, so a roll covers only so many of the oldest. */
 const MAX_MESSAGES = 100_000;
+/** How many messages are read to estimate the share that must be written again. */
+const SAMPLE_SIZE = 64;
 /** For `maxTotalBytes`. Rolling all messages once then frees at least as much as it writes. */
 export const MOVABLE_SHARE_OF_LOG = 0.5;
 
@@ -66,11 +68,11 @@ export class EarlyRoll {
 
   /** @param leader its progress is advanced, also if a load interrupts the step @throws NotCached; StoreError */
   step(leader: { progress: TimerProgress | undefined }, now: Now): void {
-    if (this.state === 'listing') this.listSome(leader.progress);
+    if (this.state === 'listing') this.listSome(leader.progress, now);
     else this.rollSome(leader, now);
   }
 
-  private listSome(progress: TimerProgress | undefined): void {
+  private listSome(progress: TimerProgress | undefined, now: Now): void {
     const { slots, nodes, timers, below } = this;
     let budget = NODES_PER_STEP;
     for (let slot = slots.at(-1); slot !== undefined && budget > 0; slot = slots.at(-1)) {
@@ -93,7 +95,7 @@ export class EarlyRoll {
     }
 
     if (slots.length === 0 || nodes.length >= 2 * MAX_MESSAGES) this.keepOldest();
-    if (slots.length === 0) this.state = this.isWorth ? 'rolling' : 'failed';
+    if (slots.length === 0) this.state = this.isWorth(now) ? 'rolling' : 'failed';
   }
 
   private keepOldest(): void {
@@ -103,10 +105,22 @@ export class EarlyRoll {
     nodes.splice(0, nodes.findLastIndex(({ phy }) => phy >= this.below) + 1);
   }
 
-  private get isWorth(): boolean {
+  private isWorth(now: Now): boolean {
     const { listed, limits } = this;
     const totalBytes = (this.totalCount * listed.bytes) / Math.max(1, listed.count);
-    return listed.bytes <= limits.maxBytes || totalBytes <= limits.maxTotalBytes;
+    const maxShare = Math.max(limits.maxBytes / listed.bytes, limits.maxTotalBytes / totalBytes);
+    return listed.count === 0 || maxShare >= 1 || this.estimateMovedShare(now) <= maxShare;
+  }
+
+  private estimateMovedShare(now: Now): number {
+    const { nodes } = this;
+    const count = Math.min(SAMPLE_SIZE, nodes.length);
+    const sample = Array.from(
+      { length: count },
+      (_, at) => nodes[Math.floor((at * nodes.length) / count)] as PendingNode,
+    );
+    const moved = sample.filter((node) => this.partToMove(node, now) !== undefined);
+    return bytesOf(moved) / bytesOf(sample);
   }
 
   private rollSome(leader: { progress: TimerProgress | undefined }, now: Now): void {
@@ -123,7 +137,7 @@ export class EarlyRoll {
       } else if (!isPending(leader.progress, node)) {
         // Its slot has been delivered meanwhile, or it is the second node of a message that is linked twice.
         nodes.pop();
-      } else if (this.roll(node, isFinished)) {
+      } else if (this.roll(node, isFinished, now)) {
         leader.progress = withRange(leader.progress, [ALL_SLOTS, node.phy + 1]);
         nodes.pop();
       } else {
@@ -133,12 +147,21 @@ export class EarlyRoll {
   }
 
   /** @returns false if the message must stay where it is */
-  private roll({ phy, size, slotMs }: PendingNode, isFinished: (message: StoredMessage) => boolean): boolean {
-    const message = this.output.message({ phy, size, roll: true }, slotMs);
+  private roll(node: PendingNode, isFinished: (message: StoredMessage) => boolean, now: Now): boolean {
+    const message = this.partToMove(node, now);
     if (message === 'damaged') return false;
     return message === undefined || isFinished(message) || this.output.rollEarly(message) === 'stored';
   }
+
+  private partToMove({ phy, size, slotMs }: PendingNode, { wallMs }: Now): StoredMessage | 'damaged' | undefined {
+    let message = this.output.message({ phy, size, roll: true }, slotMs);
+    if (message === 'damaged') return message;
+    for (const reader of this.readers) if (message && reader.partToMove) message = reader.partToMove(message, wallMs);
+    return message;
+  }
 }
+
+const bytesOf = (nodes: readonly PendingNode[]): number => nodes.reduce((sum, { size }) => sum + size, 0);
 
 const isPending = (progress: TimerProgress | undefined, node: PendingNode): boolean =>
   node.phy >= doneBelow(progress, node.slotMs, node.isMarker);

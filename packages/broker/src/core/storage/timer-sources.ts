@@ -11,7 +11,7 @@ export interface TimerSource {
   earliestSlotMs(logEnd: number): number | undefined;
 }
 
-/** Handles some of the timer messages that a wrong clock has put far ahead, without waiting for their slot. */
+/** Handles some timer messages without waiting for their slot, such as those that a wrong clock has put far ahead. */
 export interface EarlyReader {
   /**
    * @param wallMs the current time
@@ -20,6 +20,8 @@ export interface EarlyReader {
    * @throws NotCached, also from the test
    */
   finishedBelow(logOffset: number, wallMs: number): ((record: StoredMessage) => boolean) | undefined;
+  /** What must be written again so that a pending record's log file can be deleted; undefined for nothing. */
+  partToMove?(record: StoredMessage, wallMs: number): StoredMessage | undefined;
 }
 
 /** Lets pop follow the timers, although capabilities do not import each other. Without a source, nothing is pending. */

@@ -81,6 +81,12 @@ export class UnackedMessages {
     }
   }
 
+  /** The messages of a checkpoint that still depend on it. */
+  offsetsOf(point: CheckPoint): number[] {
+    const messages = this.queueOf(point)?.messages;
+    return point.offsets.filter((offset) => messages?.get(offset)?.popTime === point.popTime);
+  }
+
   /** The number of messages below a queue offset, and the lowest of their offsets; `end` if there is none. */
   below(place: GroupQueue, end: number): { count: number; oldestOffset: number } {
     let count = 0;

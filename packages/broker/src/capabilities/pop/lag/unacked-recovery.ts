@@ -119,7 +119,8 @@ export class UnackedRecovery {
     unacked.expire(this.revivedUntilMs);
     unacked.position = store.maxOffsetInQueue(TIMER_TOPIC, 0);
     const position = unacked.oldestPosition ?? unacked.position;
-    if (position > (offsets.query(TIMER_TOPIC, REVIVE_GROUP, 0) ?? 0)) {
+    // The next master must also find the checkpoints that the table had no room for.
+    if (unacked.isComplete && position > (offsets.query(TIMER_TOPIC, REVIVE_GROUP, 0) ?? 0)) {
       offsets.commit(TIMER_TOPIC, REVIVE_GROUP, 0, position);
     }
   }

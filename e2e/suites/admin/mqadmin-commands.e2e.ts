@@ -81,7 +81,9 @@ class Side {
     const values = { ...(await this.state.values()), ...this.remembered };
     const words = line.split(' ').map((word) => word.replace(/\{(\w+)\}/g, (_, name: string) => values[name] ?? name));
     const all = [...words, '-n', values['namesrv'] ?? ''];
-    const printed = tool === 'ours' ? await runOurs(all) : await this.shell.run(all);
+    // RocketMQ's tool has written these files before, and ours replaces none unasked.
+    const overwrite = /^export\w+ .*-f /.test(line) ? ['--overwrite'] : [];
+    const printed = tool === 'ours' ? await runOurs([...all, ...overwrite]) : await this.shell.run(all);
     appendFileSync(this.transcript, `\n### ${tool}: ${line}\n${printed}`);
     if (remember !== undefined) this.remembered[remember] = /\b[0-9A-F]{24,}\b/.exec(printed)?.[0] ?? '';
     // The states of a message must agree. Why one is unknown can differ, because RocketMQ's brokers give less evidence.

@@ -1,3 +1,4 @@
+import { brokerAddresses } from '@batonmq/config';
 import { Requests, ForwardingHeader, validNames, type ConsumerData, type HeartbeatData } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import { isSignedByNode } from '@batonmq/remoting/internals';
@@ -12,6 +13,7 @@ import type { ReplicatedLocks } from '../core/locks/replicated-locks';
 export type ClientRequestDeps = Pick<
   BrokerCore,
   | 'host'
+  | 'config'
   | 'clients'
   | 'groups'
   | 'topics'
@@ -122,15 +124,17 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
     return reply({}, { connectionSet: connectionList(members.values()) });
   });
 
-  router.handle(Requests.LockBatchMq, ({ body, request, reply }) => {
+  router.handle(Requests.LockBatchMq, ({ header: { connectedTo }, body, peer, request, reply }) => {
     if (!deps.role.isMaster) {
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, '[REJECTREQUEST]system busy: only the master grants locks');
     }
     const { consumerGroup, clientId, mqSet } = body;
     // No budget may refuse a renewal, so nothing else of the parsed body waits for the replicas.
     const queues = mqSet.map(({ topic, brokerName, queueId }) => ({ topic, brokerName, queueId }));
-    const granted = locks.lock(consumerGroup, clientId, queues, budgets.payerOf(request));
-    return granted.then((lockOKMQSet) => reply({}, { lockOKMQSet }));
+    const endsWith = connectedTo === brokerAddresses(deps.config).address ? peer : undefined;
+    const isAsked = connectedTo !== undefined;
+    const granted = locks.lock({ group: consumerGroup, clientId, queues, payer: budgets.payerOf(request), endsWith });
+    return granted.then(({ held, isRenewal }) => reply(isAsked ? { isRenewal } : {}, { lockOKMQSet: held }));
   });
 
   router.handle(Requests.UnlockBatchMq, ({ body }) => {

@@ -53,6 +53,9 @@ export class AssignedQueues {
       offsets: broadcast ? new LocalOffsetStore(session.host.files, offsetFile) : new BrokerOffsetStore(session, group),
       renew: (queue) => this.membership.renew(queue),
     };
+    session.remoting.onConnectionLost((address) => {
+      for (const reader of [...this.closing.keys(), ...this.readers]) reader.connectionLost(address);
+    });
   }
 
   get readers(): readonly QueueReader[] {

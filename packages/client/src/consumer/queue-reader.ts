@@ -66,13 +66,18 @@ export class QueueReader {
     const { session, options } = deps;
     this.requests = new PullRequests(session, options, queue, subscription);
     this.recreation = new RecreationCheck(session, queue);
-    this.lock = options.ordered && !options.broadcast ? new QueueLock(session, options.group, queue) : undefined;
+    if (!options.ordered || options.broadcast) return;
+    this.lock = new QueueLock(session, options.group, queue, {
+      onAnswer: () => (this.lock?.isHeld() ? deps.onReady(this) : this.checkMaster()),
+      onDoubt: () => this.abortHandlers('QUEUE_LOST', 'the connection has closed, so the lock may end'),
+    });
   }
 
   /** The process queue, if a handler may start on it now. */
   get available(): ProcessQueue | undefined {
-    const isBlocked = this.deps.options.ordered && (this.handlers.size > 0 || this.lock?.isHeld(this.master) === false);
-    return this.closed !== undefined || isBlocked ? undefined : this.processQueue;
+    if (this.closed !== undefined || (this.deps.options.ordered && this.handlers.size > 0)) return undefined;
+    const isBlocked = this.processQueue?.head !== undefined && this.lock?.mayStart(this.master) === false;
+    return isBlocked ? undefined : this.processQueue;
   }
 
   /** False once the reader has been closed, or has moved to another offset. */
@@ -148,6 +153,10 @@ export class QueueReader {
     if (isLockLost || (poll && master && master !== poll.address)) this.interrupt();
   }
 
+  connectionLost(address: string): void {
+    this.lock?.connectionLost(address);
+  }
+
   /** Looks for changes that no event announces: memory that other queues have freed, a recreated queue, and a reset. */
   checkQueue(): void {
     const { master, processQueue } = this;
@@ -169,6 +178,8 @@ export class QueueReader {
       if (offset === undefined || (offset === committed?.offset && (master ?? committed.master) === committed.master)) {
         return;
       }
+      // Another member may have moved the offset on meanwhile.
+      if (await this.lock?.hasEnded(master)) return;
       await this.deps.offsets.save(this.queue, offset).catch(async (error: unknown) => {
         if (responseCodeOf(error) !== ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST) throw error;
         // A new master may lack a group that was auto-created just before the failover. A heartbeat creates it.
@@ -267,7 +278,7 @@ export class QueueReader {
       });
       await this.deps.session.within(ABORT_GRACE_MS, returned);
     }
-    if (this.handlers.size > 0) this.lock?.abandon();
+    if (this.handlers.size > 0) await this.lock?.abandon();
     else await this.lock?.release();
   }
 
@@ -284,6 +295,9 @@ export class QueueReader {
       if (!(await lock.acquire(address))) await session.pause(BLOCKED_MS);
       return;
     }
+
+    // A pull commits the offset, which only the holder may do.
+    if (lock?.isDisconnected) return void (await lock.acquire(address));
 
     if (processQueue === undefined) {
       const offset = await offsets.load(address, this.queue);

@@ -88,8 +88,21 @@ export const ConsumerSendMsgBack = defineRequest({
 export const LockBatchMq = defineRequest({
   code: RequestCode.LOCK_BATCH_MQ,
   kind: 'control',
+  header: {
+    /**
+     * BatonMQ extension: the address that the client has connected to. If that is the master itself, and not a server
+     * that passes the request on, the locks end soon after that connection has closed.
+     */
+    connectedTo: optional(text()),
+  },
   body: jsonBody(queueLocks),
-  response: { body: jsonBody(object({ lockOKMQSet: list(messageQueue) })) },
+  response: {
+    header: {
+      /** BatonMQ extension, with `connectedTo`: whether the client held all these queues until now. */
+      isRenewal: optional(flag(false)),
+    },
+    body: jsonBody(object({ lockOKMQSet: list(messageQueue) })),
+  },
   servedBy: 'master',
   retry: 'idempotent',
   clientTimeoutMs: 1000,

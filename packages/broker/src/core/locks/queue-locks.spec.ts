@@ -25,7 +25,7 @@ describe('QueueLocks', () => {
     const locks = new QueueLocks({ clock, limits: silentLimits() });
     const budget = new Pool(silentLimits(), 'memory.state', 1 << 30);
     const clientId = 'c'.repeat(128 * 24);
-    for (let id = 0; id < 17_500; id++) locks.inherit('g', queue(id), { clientId, user: 'a' }, 1000);
+    for (let id = 0; id < 17_500; id++) locks.inherit('g', queue(id), { clientId, user: 'a' });
     const granted = (user: string, id: number) => locks.lock('g', clientId, [queue(id)], budget.payer(user)).length;
     expect([granted('a', 0), granted('a', 17_500), granted('b', 17_500)]).toEqual([1, 0, 1]);
   });

@@ -1,10 +1,13 @@
 import { declareLimit, type Clock, type Host } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
 import type { MessageQueue } from '@batonmq/protocol';
+import type { Peer } from '@batonmq/remoting';
 import { Pool, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
 
 /** Lock lifetime without renewal (rocketmq.broker.rebalance.lockMaxLiveTime). */
 const LOCK_LIVES_MS = 60_000;
+/** For a lock that ends with its connection. BatonMQ's client starts handlers for 5 s after it has asked for a lock. */
+const OUTLIVES_CONNECTION_MS = 7000;
 
 /** Limit across all groups. */
 const MAX_LOCKS = 500_000;
@@ -24,16 +27,24 @@ export interface LockHolder {
   readonly user: string | undefined;
 }
 
+/** The connection on which a client has asked for locks that end with it. */
+interface LockConnection {
+  /** Monotonic; Infinity while it is open. */
+  closedMs: number;
+}
+
 interface Lock extends LockHolder {
   readonly group: string;
   readonly queue: MessageQueue;
   /** Monotonic. */
   expiresMs: number;
+  connection: LockConnection | undefined;
   /** How many times the lock counts towards the limits: 1, or more for long names. */
   readonly weight: number;
   reservation?: Reservation | undefined;
 }
 
+type Connection = Pick<Peer, 'closed'>;
 /** By queue. */
 type GroupLocks = Map<string, Lock>;
 
@@ -45,6 +56,7 @@ type LockListener = (group: string, queue: MessageQueue, holder: LockHolder | un
  */
 export class QueueLocks {
   private readonly groups = new ChurnMap<string, GroupLocks>();
+  private readonly connections = new WeakMap<Connection, LockConnection>();
   private readonly count: Pool;
   private readonly clock: Clock;
   private readonly listeners: LockListener[] = [];
@@ -66,14 +78,23 @@ export class QueueLocks {
 
   /**
    * @param payer is charged for new locks, never for renewals
+   * @param endsWith the locks end soon after this connection has closed, unless they are renewed without it
    * @returns those of `queues` that the client holds now. A user gets a limited number of new locks per call
    */
-  lock(group: string, clientId: string, queues: readonly MessageQueue[], payer?: Payer): MessageQueue[] {
+  lock(
+    group: string,
+    clientId: string,
+    queues: readonly MessageQueue[],
+    payer?: Payer,
+    endsWith?: Connection,
+  ): MessageQueue[] {
     if (!this.count.hasRoom(payer?.user)) this.expire(REMOVALS_PER_REQUEST);
     const locks = this.locksOf(group);
     const nowMs = this.clock.monotonicMs();
     const expiresMs = nowMs + LOCK_LIVES_MS;
-    const newLock = lockFactory(group, { clientId, user: payer?.user }, expiresMs);
+    const connection =
+      endsWith && this.connections.getOrInsert(endsWith, { closedMs: endsWith.closed ? nowMs : Infinity });
+    const newLock = lockFactory(group, { clientId, user: payer?.user }, expiresMs, connection);
 
     const granted: MessageQueue[] = [];
     let weightLeft = payer?.user === undefined ? Infinity : CHANGES_PER_REQUEST;
@@ -84,6 +105,7 @@ export class QueueLocks {
 
       if (!isFree && held.clientId === clientId) {
         held.expiresMs = expiresMs;
+        held.connection = connection;
         granted.push(queue);
       } else if (isFree && weightLeft > 0) {
         // The removal of an expired lock is a change too.
@@ -100,8 +122,8 @@ export class QueueLocks {
   }
 
   /** Takes over a lock of an earlier master, even beyond the limits. Call it before any `lock`. */
-  inherit(group: string, queue: MessageQueue, holder: LockHolder, livesMs: number): void {
-    const lock = lockFactory(group, holder, this.clock.monotonicMs() + livesMs)(queue);
+  inherit(group: string, queue: MessageQueue, holder: LockHolder): void {
+    const lock = lockFactory(group, holder, this.clock.monotonicMs() + LOCK_LIVES_MS)(queue);
     this.locksOf(group).set(keyOf(queue), lock);
     this.count.add(lock.user, lock.weight);
   }
@@ -120,9 +142,19 @@ export class QueueLocks {
     if (locks.size === 0) this.groups.delete(group);
   }
 
-  isHeld(group: string, queue: MessageQueue): boolean {
+  connectionClosed(peer: Connection): void {
+    const connection = this.connections.get(peer);
+    if (connection !== undefined) connection.closedMs = this.clock.monotonicMs();
+  }
+
+  /** The client id of a queue's holder. */
+  holderOf(group: string, queue: MessageQueue): string | undefined {
     const lock = this.groups.get(group)?.get(keyOf(queue));
-    return lock !== undefined && !isExpired(lock, this.clock.monotonicMs());
+    return lock === undefined || isExpired(lock, this.clock.monotonicMs()) ? undefined : lock.clientId;
+  }
+
+  isHeld(group: string, queue: MessageQueue): boolean {
+    return this.holderOf(group, queue) !== undefined;
   }
 
   /** Whether the group holds any unexpired lock. */
@@ -201,14 +233,20 @@ export class QueueLocks {
 const jsonBytes = (text: string): number => Buffer.byteLength(JSON.stringify(text));
 
 /** Measures the holder's names once for all queues of a request. */
-function lockFactory(group: string, { clientId, user }: LockHolder, expiresMs: number): (queue: MessageQueue) => Lock {
+function lockFactory(
+  group: string,
+  { clientId, user }: LockHolder,
+  expiresMs: number,
+  connection?: LockConnection,
+): (queue: MessageQueue) => Lock {
   const holderBytes = jsonBytes(group + clientId) - jsonBytes('');
   return (queue) => {
     const bytes = user === undefined ? 0 : holderBytes + jsonBytes(queue.topic);
-    return { group, queue, clientId, user, expiresMs, weight: 1 + Math.floor(bytes / BYTES_PER_LOCK) };
+    return { group, queue, clientId, user, expiresMs, connection, weight: 1 + Math.floor(bytes / BYTES_PER_LOCK) };
   };
 }
 
-const isExpired = (lock: Lock, nowMs: number): boolean => nowMs > lock.expiresMs;
+const isExpired = ({ expiresMs, connection }: Lock, nowMs: number): boolean =>
+  nowMs > Math.min(expiresMs, (connection?.closedMs ?? Infinity) + OUTLIVES_CONNECTION_MS);
 
 const keyOf = (queue: MessageQueue): string => `${queue.topic}@${queue.brokerName}@${queue.queueId}`;

@@ -1,15 +1,13 @@
 import { ChurnSet } from '@batonmq/host/internals';
 import { SYSTEM_PREFIX } from '@batonmq/message';
 import type { MessageQueue } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type Peer } from '@batonmq/remoting';
 import type { Payer } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../core';
 import { LockJournal } from './lock-journal';
 import type { LockHolder } from './queue-locks';
 
 const TOPIC = `${SYSTEM_PREFIX}QUEUE_LOCKS`;
-/** Clients trust a lock for 30 s after its last renewal (rocketmq.client.rebalance.lockMaxLiveTime). */
-const INHERITED_LIVES_MS = 35_000;
 const MAX_NAME = 512;
 /** Snapshots have the names as JSON, in which a control character takes six. */
 const isTooLong = (name: string): boolean => name.length > MAX_NAME || JSON.stringify(name).length - 2 > MAX_NAME;
@@ -19,6 +17,22 @@ const MAX_STATIC_QUEUES = 4096;
 
 interface Row extends MessageQueue, LockHolder {
   readonly group: string;
+}
+
+interface LockRequest {
+  readonly group: string;
+  readonly clientId: string;
+  readonly queues: readonly MessageQueue[];
+  readonly payer: Payer;
+  /** See `QueueLocks.lock`. */
+  readonly endsWith: Peer | undefined;
+}
+
+interface Grant {
+  /** The queues that the client holds now. */
+  readonly held: MessageQueue[];
+  /** Whether it held all that it asked for until now. */
+  readonly isRenewal: boolean;
 }
 
 /** Carries the queue locks of ordered pull consumers across restarts and failovers. */
@@ -49,26 +63,27 @@ export class ReplicatedLocks {
   }
 
   /**
-   * @returns those of `queues` that the client holds, once every possible next master knows
+   * Resolves once every possible next master knows of the locks.
    * @throws RequestRejected SYSTEM_BUSY
    */
-  async lock(group: string, clientId: string, queues: readonly MessageQueue[], payer: Payer): Promise<MessageQueue[]> {
+  async lock({ group, clientId, queues, payer, endsWith }: LockRequest): Promise<Grant> {
     const { locks, acks, config, store } = this.core;
     if (!this.restore()) {
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, 'the queue locks are being restored; retry');
     }
     const endBefore = this.logEnd;
-    const held = locks.lock(group, clientId, queues, payer);
+    const isRenewal = queues.every((queue) => locks.holderOf(group, queue) === clientId);
+    const held = locks.lock(group, clientId, queues, payer, endsWith);
     // A renewal needs one replicated record too, or an isolated master would renew locks that its successor gives away.
     if (config.enableControllerMode) {
       for (const queue of held) if (this.logEnd === endBefore) this.log(group, queue, { clientId, user: payer.user });
     }
-    if (this.logEnd <= store.dispatchedOffset()) return held;
+    if (this.logEnd <= store.dispatchedOffset()) return { held, isRenewal };
     // Consumers keep running while there are too few replicas for writes.
     const awaitsReplicas = config.enableControllerMode && acks.rejection() === undefined;
     return new Promise((resolve, reject) =>
       acks.whenSafe(this.logEnd, awaitsReplicas, ({ code, remark }) => {
-        if (code === ResponseCode.SUCCESS) resolve(held);
+        if (code === ResponseCode.SUCCESS) resolve({ held, isRenewal });
         else reject(new RequestRejected(ResponseCode.SYSTEM_BUSY, `the queue locks are not confirmed: ${remark}`));
       }),
     );
@@ -83,7 +98,7 @@ export class ReplicatedLocks {
     if (this.isRestored) return true;
     if (!this.journal.isLeading) return false;
     for (const [key, row] of this.journal.rows) {
-      this.core.locks.inherit(row.group, row, row, INHERITED_LIVES_MS);
+      this.core.locks.inherit(row.group, row, row);
       this.logged.add(key);
     }
     this.isRestored = true;

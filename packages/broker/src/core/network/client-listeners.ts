@@ -15,14 +15,19 @@ const fastPortFilter =
 export class ClientListeners implements Lifecycle {
   private readonly servers: readonly RemotingServer[];
 
-  constructor({ host, config, requests, catalog, clients }: BrokerCore) {
+  constructor({ host, config, requests, catalog, clients, locks }: BrokerCore) {
     const { listenPort, fastPort } = brokerAddresses(config);
     const options = { host: config.bindAddress, idleMs: config.serverChannelMaxIdleTimeSeconds * 1000 };
     this.servers = [
       new RemotingServer(host, { ...options, port: listenPort, isFromApplication }, requests),
       new RemotingServer(host, { ...options, port: fastPort }, requests.withInterceptor(fastPortFilter(catalog))),
     ];
-    for (const server of this.servers) server.onPeerClosed((peer) => clients.connectionClosed(peer));
+    for (const server of this.servers) {
+      server.onPeerClosed((peer) => {
+        clients.connectionClosed(peer);
+        locks.connectionClosed(peer);
+      });
+    }
   }
 
   get port(): number {

@@ -15,3 +15,4 @@ export type { ClientOptions } from './session/options';
 export { Session } from './session/session';
 export { anything, count, groupName, optionsOf, topicName, validate } from './validation';
 export { tagMatcher } from './consumer/tag-matcher';
+export { QueueLock } from './consumer/queue-lock';

@@ -95,6 +95,8 @@ export class MessageModel {
 export class GroupModel {
   /** An offset commit without a response may still arrive, and undo later ones. */
   hasUnconfirmedCommit = false;
+  /** Each crash repeats messages, so duplicates are not counted. */
+  hasCrashingConsumers = false;
   /**
    * For consumers that return to the committed offset when they find a new master: how long they may keep reading from
    * the former one. A message that is sent in that time can arrive once more, although the cluster has recovered.
@@ -134,7 +136,8 @@ export class GroupModel {
     const consumption = this.consumptions.getOrInsertComputed(message, newConsumption);
     const duplicates = consumption.deliveries++ - consumption.failures;
     const allowed = duplicates > 0 ? this.allowedDuplicates(consumption) : 0;
-    if (duplicates > allowed) fail(`again: duplicate ${duplicates}, but faults explain only ${allowed}`);
+    if (duplicates > allowed && !this.hasCrashingConsumers)
+      fail(`again: duplicate ${duplicates}, but faults explain only ${allowed}`);
     const { exposures } = consumption;
     if (exposures.at(-1)?.committedMs !== Infinity) exposures.push({ fromMs: context.now(), committedMs: Infinity });
     return consumption;

@@ -13,6 +13,7 @@ import { liteExclusive, liteExpiry, liteTopics } from './lite-topics';
 import { offsetResets } from './offset-resets';
 import { pop, priorities } from './pop';
 import { proxy } from './proxy';
+import { queueLocks } from './queue-locks';
 import { queueCounts } from './queue-counts';
 import { quotas } from './quotas';
 import { remotingProxy } from './remoting-proxy';
@@ -70,4 +71,5 @@ export const workloads: readonly Workload[] = [
   absentMember,
   groupStarts,
   queueCounts,
+  queueLocks,
 ];

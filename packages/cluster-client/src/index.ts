@@ -28,7 +28,7 @@ export {
 } from './topic-route';
 export { FailingMasters } from './failing-masters';
 export { LiteSubscriptions, type InvokeBroker } from './lite-subscriptions';
-export { LiteTopicSelector } from './lite-topic-selector';
+export { KeyRoutes } from './key-routes';
 export { NameServerChoice } from './name-server-choice';
 export { OwnCluster } from './own-cluster';
 export { queueOfHash } from './queue-of-hash';

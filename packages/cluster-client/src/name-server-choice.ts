@@ -17,17 +17,22 @@ interface Question {
   nextComparisonMs: number;
   /** The masters that the other name servers have named in the last comparison, by group. */
   readonly named: Map<string, string>;
-  /** The best answer of the running comparison, if that began with an answer that lists nothing. */
+  /** The best answer of the running comparison, if that began with the first answer, or with one that lists nothing. */
   search: Promise<Listing> | undefined;
   /** Whether the last comparison has found nothing either. */
   isDenied: boolean;
+  /** Whether its first comparison, which waits for all name servers, has yet to end. */
+  isNew: boolean;
 }
 
 const COMPARISON_INTERVAL_MS = 1000;
 /** A name server that is down must not delay a failover. A later answer still counts for the next lookup. */
 const COMPARISON_WAIT_MS = 50;
-/** The wait if nothing is listed so far. Clients give up on a topic that is denied, so that must be sure. */
-const DENIAL_WAIT_MS = 1000;
+/**
+ * The wait for answers that must be sure. Clients give up on a topic that is denied, and they place their order keys
+ * by its first route.
+ */
+const FULL_WAIT_MS = 1000;
 /** A name server that has not answered in that time is not awaited again for this long, or until it answers. */
 const SILENT_MS = 30_000;
 /** How long a master counts as failing after a report. Callers report again with each attempt. */
@@ -41,8 +46,11 @@ const MAX_ENTRIES = 10_000;
  *
  * Name servers do not talk to each other, so one that is cut off from a master responds promptly with a route that is
  * of no use. If an answer lacks a group or a master, or names a master that fails, the same question goes to the other
- * name servers, at most once a second. The choice changes only for an answer with more working masters, so a group that
- * really has none does not move it. A restarted name server lists nothing, so such an answer waits for the others.
+ * name servers, at most once a second. The choice changes only for an answer with more working masters or groups, so a
+ * group that really has no master does not move it.
+ *
+ * A restarted name server lists nothing, or not every group yet. So an empty answer waits for the others, and so does
+ * a topic's first route, which has nothing to be compared with.
  */
 export class NameServerChoice {
   /** `host:port`; undefined for the first one that is configured. */
@@ -67,9 +75,15 @@ export class NameServerChoice {
    * @param key identifies the question
    * @param first the answer of the preferred name server
    * @param askOthers sends the question to the others, and returns their answers by address
+   * @param doubtsFirst whether the first answer to this question is compared in any case
    * @returns the best answer that has arrived in time, with the masters that it lacks and another one has
    */
-  async bestAnswer<T extends Listing>(key: string, first: T, askOthers: () => Map<string, Promise<T>>): Promise<T> {
+  async bestAnswer<T extends Listing>(
+    key: string,
+    first: T,
+    askOthers: () => Map<string, Promise<T>>,
+    doubtsFirst = false,
+  ): Promise<T> {
     const question: Question = this.questions.get(key) ?? {
       groups: 0,
       listedMs: -Infinity,
@@ -77,6 +91,7 @@ export class NameServerChoice {
       named: new Map(),
       search: undefined,
       isDenied: false,
+      isNew: doubtsFirst,
     };
     this.questions.set(key, question);
     const nowMs = this.host.clock.monotonicMs();
@@ -87,9 +102,10 @@ export class NameServerChoice {
     }
     if (!isInDoubt) question.named.clear();
     const isPaused = nowMs < question.nextComparisonMs;
-    if (first.masters.size === 0 && !(isPaused && question.isDenied)) {
+    if (question.isNew || (first.masters.size === 0 && !(isPaused && question.isDenied))) {
       question.search ??= this.compare(question, first, askOthers()).finally(() => {
         question.search = undefined;
+        question.isNew = false;
       });
       // A key has one type of answer.
       return completed((await question.search) as T, question);
@@ -126,14 +142,16 @@ export class NameServerChoice {
     });
 
     const startMs = clock.monotonicMs();
+    const mustBeSure = (): boolean => question.isNew || best.masters.size === 0;
     const leftMs = (): number => {
-      const isDenial = best.masters.size === 0 && unanswered.values().some((one) => !this.isSilent(one));
-      return startMs + (isDenial ? DENIAL_WAIT_MS : COMPARISON_WAIT_MS) - clock.monotonicMs();
+      const waitsInFull = mustBeSure() && unanswered.values().some((one) => !this.isSilent(one));
+      return startMs + (waitsInFull ? FULL_WAIT_MS : COMPARISON_WAIT_MS) - clock.monotonicMs();
     };
     while (unanswered.size > 0 && leftMs() > 0) await wakeUp.wait(Math.ceil(leftMs()));
 
     question.isDenied = best.masters.size === 0;
-    if (question.isDenied) for (const nameServer of unanswered) this.noteSilence(nameServer);
+    question.groups = Math.max(question.groups, best.masters.size);
+    if (mustBeSure()) for (const nameServer of unanswered) this.noteSilence(nameServer);
     return best;
   }
 
@@ -141,9 +159,9 @@ export class NameServerChoice {
     return this.host.clock.monotonicMs() - (this.silentAtMs.get(nameServer) ?? -Infinity) < SILENT_MS;
   }
 
-  /** Even a group without a master is better than a denial of the topic. */
+  /** Even a group without a master keeps its order keys, and is better than a denial of the topic. */
   private isBetter(answer: Listing, best: Listing): boolean {
-    return this.scoreOf(answer) > this.scoreOf(best) || (best.masters.size === 0 && answer.masters.size > 0);
+    return (this.scoreOf(answer) - this.scoreOf(best) || answer.masters.size - best.masters.size) > 0;
   }
 
   /** The number of working masters. A failing one counts half, because it may still serve reads. */

@@ -181,10 +181,11 @@ export class NameServers {
     const first = decode(await this.invoke(request, undefined, isAnswer));
     const { all, options } = this;
     if (options.choice === undefined || all.length < 2) return first;
-    return options.choice.bestAnswer(key, first, () => {
+    const askOthers = (): Map<string, Promise<T>> => {
       const others = all.toSpliced(this.preferredIn(all), 1);
       return new Map(others.map((address) => [address, this.invokeAt(address, request).then(decode)]));
-    });
+    };
+    return options.choice.bestAnswer(key, first, askOthers, key !== ALL_GROUPS);
   }
 
   private preferredIn(all: readonly string[]): number {

@@ -1,4 +1,4 @@
-import { NameServers, NameServerChoice, OwnCluster } from '@batonmq/cluster-client';
+import { NameServers, KeyRoutes, NameServerChoice, OwnCluster } from '@batonmq/cluster-client';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { splitAddresses } from '@batonmq/host/internals';
 import { Requests, standardRequests, internalAddressFallback, type RequestCatalog } from '@batonmq/protocol';
@@ -76,6 +76,7 @@ export class Messaging implements Lifecycle {
   private readonly transactions: TransactionProducers;
   private readonly subscriptions: SubscriptionReporter;
   private readonly rejections: RejectionReporter | undefined;
+  private readonly keyRoutes: KeyRoutes;
   private readonly liteConsumers: LiteConsumers;
   private readonly receiving: ReceiveMessage;
 
@@ -119,6 +120,7 @@ export class Messaging implements Lifecycle {
     this.identity = access?.identity;
 
     const routes = new Routes(host, nameServers, CACHE);
+    this.keyRoutes = new KeyRoutes(host, routes, nameServers);
     const metadataCache = new MetadataCache(host, brokers, routes, CACHE);
     const sessions = new Sessions(host, config.channelExpiredTimeout, memory, access?.isStillAllowed);
     this.sessions = sessions;
@@ -187,7 +189,7 @@ export class Messaging implements Lifecycle {
       QueryRoute: new QueryRoute(host.timers, routes, metadataCache, here).respond,
       Heartbeat: (_request, call) => heartbeat(sessions, call),
       NotifyClientTermination: (_request, call) => notifyClientTermination(sessions, call),
-      SendMessage: new SendMessage(deps).respond,
+      SendMessage: new SendMessage({ ...deps, keyRoutes: this.keyRoutes }).respond,
       EndTransaction: new EndTransaction(brokers).respond,
       RecallMessage: new RecallMessage(brokers).respond,
       QueryAssignment: new QueryAssignment(host.timers, routes, metadataCache, here).respond,
@@ -251,6 +253,7 @@ export class Messaging implements Lifecycle {
     this.subscriptions.stop();
     this.rejections?.stop();
     this.liteConsumers.stop();
+    this.keyRoutes.stop();
     await this.access?.stop();
     this.brokers.stop();
     await this.lookupClient.stop();

@@ -224,6 +224,7 @@ export class Producer<T = unknown> extends Client {
       this.stopTimeoutMs,
       this.flush().then(() => this.publisher.traces?.flush()),
     );
+    this.publisher.stop();
     await this.heartbeats.unregister();
   }
 

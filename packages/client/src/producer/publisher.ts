@@ -1,4 +1,5 @@
-import { LiteTopicSelector, type TopicRoute } from '@batonmq/cluster-client';
+import { KeyRoutes, queueOfHash, type TopicRoute, type WritableQueue } from '@batonmq/cluster-client';
+import { codeOf } from '@batonmq/host';
 import { encodeBatch } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { MAX_FRAME_BYTES } from '@batonmq/remoting/internals';
@@ -20,7 +21,7 @@ import { validateMessage } from '../message/validate-message';
 import type { HeartbeatSender } from '../session/heartbeat-sender';
 import type { Session } from '../session/session';
 import type { ProducerOptions, SendOptions, SendReceipt } from './options';
-import { nextQueue, onBroker, queueOfKey, type Target } from './queue-selector';
+import { nextQueue, onBroker, writableQueueOfKey, type Target } from './queue-selector';
 import { Sender } from './sender';
 import { TraceDispatcher } from './trace-dispatcher';
 
@@ -42,12 +43,15 @@ export interface OutgoingMessage {
   readonly preferredBroker?: string;
 }
 
+const hasKey = ({ liteTopic, orderKey, queueId }: Message): boolean =>
+  liteTopic !== undefined || (orderKey !== undefined && queueId === undefined);
+
 /** Encodes messages and sends them to a queue. */
 export class Publisher {
   readonly sender: Sender;
   readonly traces: TraceDispatcher | undefined;
   private readonly ids: UniqueIds;
-  private readonly liteTopics: LiteTopicSelector;
+  private readonly keyRoutes: KeyRoutes;
   /** The round-robin position of each destination. */
   private readonly positions = new LRUCache<string, { next: number }>({
     maxSize: MAX_POSITIONS,
@@ -61,7 +65,7 @@ export class Publisher {
     private readonly heartbeats: HeartbeatSender,
   ) {
     this.sender = new Sender(session, options);
-    this.liteTopics = new LiteTopicSelector(session.host.clock);
+    this.keyRoutes = new KeyRoutes(session.host, session.routes, session.nameServers);
     this.ids = new UniqueIds(session.host);
     this.traces = options.trace
       ? new TraceDispatcher(session, group, async (trace) => this.send(this.prepare(trace)))
@@ -140,17 +144,39 @@ export class Publisher {
     return position.next++;
   }
 
+  stop(): void {
+    this.keyRoutes.stop();
+  }
+
+  /** The queue of a message with a lite topic or an order key, whether or not its group has a master now. */
+  private fixedQueueOf(
+    { topic, liteTopic, orderKey = '', brokerName }: Message,
+    given: TopicRoute,
+  ): WritableQueue | undefined {
+    // The template's route, by which a topic is created, may have groups that never get the topic.
+    const route = this.session.routes.cached(topic) === undefined ? given : this.keyRoutes.complete(topic, given);
+    return liteTopic === undefined ? writableQueueOfKey(route, orderKey, brokerName) : queueOfHash(route, liteTopic);
+  }
+
+  /** Names the cause of a failed send, if that is a missing replica group. */
+  private explained(message: Message, error: unknown): unknown {
+    const route = this.session.routes.cached(message.topic);
+    const queue = route && hasKey(message) && codeOf(error) === 'SEND_FAILED' && this.fixedQueueOf(message, route);
+    const problem = queue && this.keyRoutes.problemOf(message.topic, queue.brokerName, 'producer');
+    if (!problem) return error;
+    const text = `message to ${message.topic} was not acknowledged: ${problem.text}`;
+    return new ClientError('SEND_FAILED', text, { cause: error, hint: problem.hint });
+  }
+
   /** @returns a function that selects the queue of each attempt */
   private selectorOf({ message, preferredBroker }: OutgoingMessage): (route: TopicRoute) => Target | undefined {
-    const key = message.queueId === undefined ? message.orderKey : undefined;
     const isAvoided = (address: string): boolean => this.sender.avoids(message.topic, address);
     let brokerToTry = preferredBroker;
     return (route) => {
-      if (message.liteTopic !== undefined) {
-        const queue = this.liteTopics.queueOf(message.topic, route, message.liteTopic);
+      if (hasKey(message)) {
+        const queue = this.fixedQueueOf(message, route);
         return queue && onBroker(queue.brokerName, queue.queueId)(route);
       }
-      if (key !== undefined) return queueOfKey(route, key, message.brokerName);
 
       const position = this.nextPosition(message);
       const preferred = brokerToTry === undefined ? undefined : nextQueue(route, position, { brokerName: brokerToTry });
@@ -183,13 +209,15 @@ export class Publisher {
     const first = batch[0] as OutgoingMessage;
     const { message, isRequest } = first;
     const select = this.selectorOf(first);
-    const { response, target, attempts } = await this.sender.untilAcknowledged(
-      message.topic,
-      isRequest ? (route) => this.onceRegistered(select(route)) : select,
-      (queue) => sendRequest(this.group, encoded, queue),
-      options,
-      message.queueId !== undefined,
-    );
+    const { response, target, attempts } = await this.sender
+      .untilAcknowledged(
+        message.topic,
+        isRequest ? (route) => this.onceRegistered(select(route)) : select,
+        (queue) => sendRequest(this.group, encoded, queue),
+        options,
+        message.queueId !== undefined,
+      )
+      .catch((error: unknown) => Promise.reject(this.explained(message, error)));
 
     const { address, brokerName } = target;
     this.heartbeats.maintain(message.topic, address);

@@ -1,4 +1,9 @@
-import { nextQueue, queueOfKey } from './queue-selector';
+import { nextQueue, onBroker, writableQueueOfKey } from './queue-selector';
+
+function queueOfKey(...given: Parameters<typeof writableQueueOfKey>) {
+  const queue = writableQueueOfKey(...given);
+  return queue && onBroker(queue.brokerName, queue.queueId)(given[0]);
+}
 
 const queue = (brokerName: string, writeQueueNums = 2, perm = 6) => ({
   brokerName,

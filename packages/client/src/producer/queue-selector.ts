@@ -54,16 +54,7 @@ export function nextQueue(
   return undefined;
 }
 
-/**
- * Selects the queue for an order key. Matches Java's SelectMessageQueueByHash and is stable during a failover.
- * @returns undefined while its broker has no master: another queue would break the order
- */
-export function queueOfKey(route: TopicRoute, key: string, brokerName?: string): Target | undefined {
-  const queue = writableQueueOfKey(route, key, brokerName);
-  return queue && onBroker(queue.brokerName, queue.queueId)(route);
-}
-
-/** The queue for an order key, whether or not its broker has a master now. */
+/** The queue for an order key, whether or not its broker has a master now. Matches Java's SelectMessageQueueByHash. */
 export function writableQueueOfKey(route: TopicRoute, key: string, brokerName?: string): WritableQueue | undefined {
   const all = route.orderTopicConf ? listedQueues(route) : writableQueues(route);
   const queues = brokerName === undefined ? all : all.filter((one) => one.brokerName === brokerName);

@@ -1,9 +1,9 @@
 import {
   FailingMasters,
-  LiteTopicSelector,
   canWrite,
   orderedRoute,
   queueOfHash,
+  type KeyRoutes,
   type TopicRoute,
   type WritableQueue,
 } from '@batonmq/cluster-client';
@@ -52,7 +52,8 @@ interface SendDeps {
   readonly host: Pick<Host, 'clock'>;
   readonly config: ProxySettings;
   readonly brokers: Pick<Brokers, 'invoke' | 'isReady' | 'masterlessMs'>;
-  readonly routes: Pick<Routes, 'cached' | 'of'>;
+  readonly routes: Pick<Routes, 'cached' | 'of' | 'refresh'>;
+  readonly keyRoutes: Pick<KeyRoutes, 'complete' | 'problemOf'>;
   readonly metadataCache: Pick<MetadataCache, 'cachedTypesOf' | 'knownTypesOf'>;
   readonly sessions: Pick<Sessions, 'addProducerTopic'>;
   readonly transactions: Pick<TransactionProducers, 'add'>;
@@ -64,13 +65,11 @@ const keyOf = (topic: string, brokerName: string): string => `${topic}@${brokerN
 /** Handles SendMessage, selecting a queue for each message. */
 export class SendMessage {
   private readonly selector: RoundRobinSelector;
-  private readonly liteTopics: LiteTopicSelector;
   /** A client's retry is a new call, and would otherwise go back to a failing group by chance. */
   private readonly failing: FailingMasters;
 
   constructor(private readonly deps: SendDeps) {
     this.selector = new RoundRobinSelector(deps.host.clock);
-    this.liteTopics = new LiteTopicSelector(deps.host.clock);
     this.failing = new FailingMasters(deps.host.clock);
   }
 
@@ -132,9 +131,8 @@ export class SendMessage {
         (name) => brokers.isReady(name, user) && !this.failing.isAvoided(keyOf(topic, name)),
       );
     }
-    return type === MessageType.LITE
-      ? this.liteTopics.queueOf(topic, route, group)
-      : queueOfHash(orderedRoute(route), group);
+    const completed = this.deps.keyRoutes.complete(topic, route);
+    return queueOfHash(type === MessageType.LITE ? completed : orderedRoute(completed), group);
   }
 
   private async sendOne(message: OutgoingMessage, route: TopicRoute, context: CallContext): Promise<Entry> {
@@ -145,11 +143,21 @@ export class SendMessage {
     try {
       entry = entryOf(message, await this.invoke(message, brokerName, queueId, context), brokerName);
     } catch (error) {
-      entry = { status: statusOf(error) };
+      entry = { status: this.failureOf(message, brokerName, error) };
     }
     if (isServerFault(entry.status)) this.failing.noteFailure(master);
     else this.failing.noteRecovery(master);
     return entry;
+  }
+
+  /** Keeps the code, by which clients decide whether to retry. */
+  private failureOf({ topic, group }: OutgoingMessage, brokerName: string, error: unknown): WrittenStatus {
+    const status = statusOf(error);
+    if (group === undefined) return status;
+    const problem = this.deps.keyRoutes.problemOf(topic, brokerName, 'proxy');
+    // The client's retry then learns whether the group has left the route.
+    if (problem === undefined) this.deps.routes.refresh(topic).catch(() => {});
+    return problem === undefined ? status : { code: status.code, message: `${problem.text} (${problem.hint})` };
   }
 
   private invoke(

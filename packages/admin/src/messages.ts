@@ -42,7 +42,7 @@ import { notReadable } from './not-readable';
 import { HOLDING_TOPICS, isHeldFor, isRecall, newestFirst } from './held-messages';
 import { tracesOf, type Trace } from './traces';
 import { GRPC_PRODUCER_MARK, queueOfOrderKey } from './queue-of-key';
-import { readIndex } from './reading/read-index';
+import { readIndex, type IndexPage } from './reading/read-index';
 import { PAUSE_MS, QUOTA_PATIENCE_MS, pullsOf } from './reading/read-queue';
 
 /** Limits of a message query. `beginMs` and `endMs` bound the store time, in epoch ms; default: unbounded. */
@@ -402,10 +402,10 @@ export class MessageAdmin {
     const lookUp = async (name: string): Promise<Delivery[]> => {
       const found = await Promise.all(
         brokers.map(async (broker) => {
-          const page = (limits: KeySearch): Promise<Delivery[]> =>
+          const page = (limits: KeySearch): Promise<IndexPage> =>
             this.indexedAt(broker, name, key, { ...search, ...limits }, kind);
           // The index matches key hashes, so filter out collisions.
-          if (kind.byUniqueKey === true) return (await page({})).filter(matches);
+          if (kind.byUniqueKey === true) return (await page({})).entries.filter(matches);
           const scan = async (beginMs: number, endMs: number): Promise<Delivery[] | undefined> => {
             const period = { beginMs: Math.max(beginMs, search.beginMs ?? 0), endMs };
             return name === topic ? this.scanAt(broker.brokerName, topic, period, matches, wanted) : undefined;
@@ -465,14 +465,15 @@ export class MessageAdmin {
     key: string,
     { max = 64, beginMs = 0, endMs = Number.MAX_SAFE_INTEGER }: KeySearch = {},
     kind: IndexKind = {},
-  ): Promise<Delivery[]> {
+  ): Promise<IndexPage> {
     const header = { topic, key, maxNum: max, beginTimestamp: beginMs, endTimestamp: endMs, ...kind };
     const request = { ...Requests.QueryMessage.request(header), timeoutMs: 10_000 };
     try {
-      const { body } = await this.invokeRead(address, `messages with key ${key}`, request);
-      return await this.decode(body, topic, brokerName);
+      const response = await this.invokeRead(address, `messages with key ${key}`, request);
+      const { isCut = false } = Requests.QueryMessage.response.header.of(response);
+      return { entries: await this.decode(response.body, topic, brokerName), isCut };
     } catch (error) {
-      if (responseCodeOf(error) === ResponseCode.QUERY_NOT_FOUND) return [];
+      if (responseCodeOf(error) === ResponseCode.QUERY_NOT_FOUND) return { entries: [], isCut: false };
       throw error;
     }
   }

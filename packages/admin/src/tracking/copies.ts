@@ -87,9 +87,10 @@ export class Copies {
   }
 
   private async at(master: BrokerLocation, storedIn: string): Promise<Copy[]> {
-    const found = await this.admin.messages.indexedAt(master, storedIn, this.messageId, { max: MAX_RECORDS });
+    const { messages } = this.admin;
+    const { entries: found, isCut } = await messages.indexedAt(master, storedIn, this.messageId, { max: MAX_RECORDS });
     const bytes = found.reduce((sum, { body }) => sum + body.length, 0);
-    this.isTruncated ||= found.length >= MAX_RECORDS || bytes >= MAX_BYTES;
+    this.isTruncated ||= isCut || found.length >= MAX_RECORDS || bytes >= MAX_BYTES;
     return found
       .filter(({ messageId }) => messageId === this.messageId)
       .map((message) => ({ ...message, storedIn, address: master.address }));

@@ -1,8 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { ClientError } from '@batonmq/admin';
 import { clusterQuery } from '../cli/cluster-query';
-import { flag, requiredText, text, type ValuesOf } from '../cli/flags';
+import { brokerSelectorOf, flag, requiredText, text, type ValuesOf } from '../cli/flags';
 import { jsonLines, type View } from '../output/view';
 import { overwriteFlag, writeOutputFile } from './output-file';
 
@@ -32,11 +31,9 @@ export const exportMetadata = clusterQuery({
     special: flag('-s, --specialTopic', 'with retry and dead letter topics'),
   },
   async run({ admin }, { cluster, broker, onlyTopics, onlyGroups, special, ...output }) {
-    if (cluster === undefined && broker === undefined) {
-      throw new ClientError('BAD_OPTION', 'either -b, --brokerAddr or -c, --clusterName is needed');
-    }
+    const selector = brokerSelectorOf({ brokerAddr: broker, clusterName: cluster });
     const options = { withTopics: !onlyGroups, withGroups: !onlyTopics, withSpecialTopics: special };
-    const json = await admin.exportMetadata({ address: broker, cluster }, options);
+    const json = await admin.exportMetadata(selector, options);
     return exported(json, output, 'metadata.json');
   },
 });

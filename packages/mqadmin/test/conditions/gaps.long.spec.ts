@@ -53,6 +53,13 @@ describe('in a healthy cluster', () => {
     expect(await scene.run('queryMsgByKey -t orders -k filler -m 5')).toEqual(outcome(0, /only the newest 5/));
   });
 
+  it('a search by key reads beyond a lowered limit too', async () => {
+    await scene.must('updateBrokerConfig -c DefaultCluster -k maxMsgsNumBatch -v 16');
+    const all = await scene.must('queryMsgByKey -t orders -k filler -m 1000');
+    await scene.must('updateBrokerConfig -c DefaultCluster -k maxMsgsNumBatch -v 64');
+    expect(countIn(all, /broker-[ab]/g)).toBe(140);
+  });
+
   it('a search by key fails if one second fills a page, and the queues may not be read', async () => {
     await importLines('spare', ...Array.from({ length: 100 }, () => ({ keys: 'batch', brokerName: 'broker-a' })));
     await scene.cluster.world.run(2000);
@@ -88,6 +95,7 @@ describe('in a healthy cluster', () => {
     ['cloneGroupOffset -s nosuch -d pull -t orders', 3, /no group nosuch/],
     ['queryMsgByKey -t orders -k first -p tags', 2, /expected K or T/],
     ['updateTopic -b {a} -c DefaultCluster -t both', 2, /found both/],
+    ['exportMetadata -b {a} -c DefaultCluster', 2, /found both/],
     ['deleteSubGroup -b {a} -c DefaultCluster -g pull', 2, /found both/],
     ['queryMsgById -t orders -i {id} -d x -s true', 2, /both -g and -d/],
     ['queryMsgById -t orders -i {id} -g pull -d x -s true', 2, /either -s true/],

@@ -137,6 +137,8 @@ export const QueryMessage = defineRequest({
     header: {
       indexLastUpdateTimestamp: int64(),
       indexLastUpdatePhyoffset: int64(),
+      /** BatonMQ extension: a limit of the broker has ended the search before `maxNum`, so older matches may exist. */
+      isCut: sentAs('batonIsCut', optional(flag(false))),
     },
     body: bytesBody,
   },

@@ -31,7 +31,9 @@ export function routeQueryRequests(
 
     const responseOf = (found: KeyQueryResult): Response => {
       const { indexLastUpdateTimestamp, indexLastUpdatePhyoffset } = found;
-      const response = reply({ indexLastUpdateTimestamp, indexLastUpdatePhyoffset });
+      const count = found.records.length;
+      const isCut = found.isTruncated || (count < limit && count >= store.options.maxMsgsNumBatch);
+      const response = reply({ indexLastUpdateTimestamp, indexLastUpdatePhyoffset, isCut: isCut || undefined });
       // No client shows the remark of a successful response, so only an error can say that matches may be missing.
       if (found.isIndexIncomplete && !(query.isUnique && found.records.length > 0)) {
         throw new RequestRejected(

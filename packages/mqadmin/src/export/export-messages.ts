@@ -1,6 +1,6 @@
 import { requiredText, text, time } from '../cli/flags';
 import { inStoreOrder } from '../messages/in-store-order';
-import { failingIfExpired, spansOf } from '../messages/queue-spans';
+import { failingIfExpired, readSpan, spansOf } from '../messages/queue-spans';
 import { outputFlags, writeMessages } from './write-messages';
 import { topicReading } from '../messages/unread-groups';
 
@@ -24,9 +24,7 @@ export const exportMessages = topicReading({
 
     const perPull = Math.min(MAX_PER_PULL, Math.ceil(PULLED_MESSAGES / spans.length));
     const messages = failingIfExpired((onExpired) =>
-      inStoreOrder(
-        spans.map(({ queue, from, to }) => admin.messages.read(queue, from, to, tags, 'TAG', perPull, onExpired)),
-      ),
+      inStoreOrder(spans.map((span) => readSpan(admin, span, tags, perPull, onExpired))),
     );
     const total = tags === undefined ? spans.reduce((sum, { from, to }) => sum + to - from, 0) : undefined;
     return writeMessages(context, messages, { file, overwrite }, total);

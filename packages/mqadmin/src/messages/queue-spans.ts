@@ -8,6 +8,8 @@ export interface QueueSpan {
   readonly queue: RoutedQueue;
   readonly from: number;
   readonly to: number;
+  /** Whether `to` is the end of the queue, and no limit that the user has set. */
+  readonly isOpen?: boolean;
 }
 
 /** Store times in epoch ms, both inclusive. */
@@ -28,7 +30,7 @@ export async function spanOf({ messages }: Admin, queue: RoutedQueue, { begin, e
   const { minOffset, maxOffset } = await messages.range(queue);
   const from = begin === undefined ? minOffset : await messages.offsetAt(queue, begin);
   const to = end === undefined ? maxOffset : Math.min(maxOffset, await messages.offsetAt(queue, end + 1));
-  return { queue, from, to };
+  return { queue, from, to, isOpen: end === undefined };
 }
 
 /** What each queue of a topic has now of a period. @param parent for an LMQ, the topic that provides its route */
@@ -40,12 +42,38 @@ export async function spansOf(admin: Admin, topic: string, period: Period, paren
   return mapLimited(own, (queue) => spanOf(admin, { ...queue, topic, routeTopic: parent }, period));
 }
 
+/**
+ * Compaction removes a message in favour of a later one with its key, which may lie behind the span. So if an open span
+ * has gaps, what has been stored since is read too. A filter leaves gaps as well, which then tell nothing.
+ */
+export async function* readSpan(
+  { messages }: Admin,
+  { queue, from, to, isOpen = false }: QueueSpan,
+  tags: string | undefined,
+  maxPerPull: number | undefined,
+  onExpired: (error: ClientError) => void,
+): AsyncGenerator<Delivery> {
+  let mayGrow = isOpen && tags === undefined;
+  const expire = (error: ClientError): void => {
+    mayGrow = false;
+    onExpired(error);
+  };
+  for (let start = from, end = to; ;) {
+    let missing = end - start;
+    for await (const message of messages.read(queue, start, end, tags, 'TAG', maxPerPull, expire)) {
+      missing--;
+      yield message;
+    }
+    if (missing <= 0 || !mayGrow) return;
+    start = end;
+    end = (await messages.range(queue)).maxOffset;
+  }
+}
+
 /** Reads one span after the other. */
 export async function* readSpans(admin: Admin, spans: readonly QueueSpan[], tags?: string): AsyncGenerator<Delivery> {
   yield* failingIfExpired(async function* (onExpired) {
-    for (const { queue, from, to } of spans) {
-      yield* admin.messages.read(queue, from, to, tags, 'TAG', undefined, onExpired);
-    }
+    for (const span of spans) yield* readSpan(admin, span, tags, undefined, onExpired);
   });
 }
 

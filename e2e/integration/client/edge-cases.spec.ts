@@ -32,8 +32,10 @@ describe.each([false, true])('a message that fails while the broker is down (ord
     const { until, callsMs } = await failDuringOutage(new RetryLaterError(delayMs));
     await until(() => callsMs.length > 1);
     const [firstMs = 0, secondMs = 0] = callsMs;
-    expect(secondMs - firstMs).toBeGreaterThan(delayMs - 1000);
-    expect(secondMs - firstMs).toBeLessThan(delayMs + 7000);
+    // An ordered queue also waits until the broker has confirmed its lock.
+    const dueMs = ordered ? Math.max(delayMs, 15_000) : delayMs;
+    expect(secondMs - firstMs).toBeGreaterThan(dueMs - 1000);
+    expect(secondMs - firstMs).toBeLessThan(dueMs + 7000);
   });
 });
 

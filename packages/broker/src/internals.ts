@@ -38,6 +38,7 @@ export { MetadataLog } from './core/metadata/metadata-log';
 export { CheckpointWriter } from './capabilities/pop/in-flight/checkpoint-writer';
 export { InheritedInFlight } from './capabilities/pop/in-flight/inherited-in-flight';
 export { ReviveTracker } from './capabilities/pop/revive/revive-tracker';
+export { UnackedMessages } from './capabilities/pop/lag/unacked-messages';
 export { Cursors } from './capabilities/lite-topics/cursors/cursors';
 export { GroupSession } from './capabilities/lite-topics/delivery/group-session';
 export { Inbox } from './capabilities/lite-topics/delivery/inbox';

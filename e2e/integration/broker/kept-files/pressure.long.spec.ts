@@ -1,3 +1,4 @@
+import { UnackedMessages } from '@batonmq/broker/internals';
 import { SimpleConsumer } from '@batonmq/client';
 import { text } from '../../support/client-fixture';
 import { allowErrorLogs } from '../../support/error-logs';
@@ -128,7 +129,7 @@ it.each([1, 2])('acknowledged pops with a long invisible time stop no send: %i b
   expect(await at.run(busy!.receive({ timeoutMs: 3000 }))).toEqual([]);
 });
 
-it('a moved checkpoint does not undo a reset at a failover', async () => {
+it.each(['dropped', 'moved'])('a %s checkpoint does not undo a reset at a failover', async (fate) => {
   const at = await keepingDisk();
   const bodies = await at.record(2);
   const worker = new SimpleConsumer({ ...at.client, group: 'workers', topic: 'audit', invisibleMs: 3_600_000 });
@@ -139,11 +140,14 @@ it('a moved checkpoint does not undo a reset at a failover', async () => {
   await at.catchUp();
   await at.pass();
 
-  const timersOf = (node: ReturnType<KeepingDisk['slave']>) =>
-    node.service!.store.maxOffsetInQueue('rmq_sys_wheel_timer', 0);
-  const before = timersOf(at.slave());
+  // A checkpoint that is almost due, or that the table of pops has no room for, is moved as it is.
+  if (fate === 'moved')
+    jest.spyOn(UnackedMessages.prototype, 'offsetsOf').mockImplementation(({ offsets }) => [...offsets]);
+  const { store } = at.slave().service!;
   at.fillTo(87);
-  await at.until(() => timersOf(at.slave()) > before);
+  await at.until(() => store.minOffsetInQueue('rmq_sys_wheel_timer', 0) > 0);
+  jest.restoreAllMocks();
+  expect(store.maxOffsetInQueue('rmq_sys_wheel_timer', 0)).toBe(fate === 'moved' ? 2 : 1);
   await at.failOver();
   await at.pass();
   expect(await receive()).toEqual(bodies);

@@ -132,6 +132,10 @@ export async function findBrokers(rpc: AdminRpc, selector: BrokerSelector, topic
 
   // Allow unregistered addresses, such as a VIP channel port or a broker that is still starting.
   if (selected.length === 0 && address !== undefined) {
+    const actual = brokers.find((one) => one.address === address)?.cluster ?? cluster;
+    if (cluster !== undefined && actual !== cluster) {
+      throw new ClientError('NOT_FOUND', `${address} is in the cluster ${actual}, not in ${cluster}`);
+    }
     return [{ cluster: cluster ?? '', brokerName: brokerName ?? '', brokerId: 0, address }];
   }
 

@@ -52,7 +52,7 @@ describe('in a healthy cluster', () => {
     ['consumerProgress -g idle -t gone', 3, /topic gone/],
     ['redriveDeadLetters -g gone', 3, /gone/],
     ['redriveDeadLetters -g idle', 0, /redrove 0/],
-    ['wipeWritePerm -b gone', 0, /no name server has a route/],
+    ['wipeWritePerm -b gone', 3, /no name server has a route/],
     ['consumerStatus -g idle -i gone', 3, /not an online member/],
     ['giveUpMessages -b broker-a', 2, /either -t/],
     ['giveUpMessages -b gone -t orders', 3, /gone/],

@@ -1,7 +1,7 @@
 import { ClientError } from '@batonmq/admin';
 import { brokerWait } from '../cli/broker-wait';
 import { clusterChange } from '../cli/cluster-change';
-import { requiredText, requiredInteger, text } from '../cli/flags';
+import { refuseBrokerWithCluster, requiredText, requiredInteger, text } from '../cli/flags';
 import { subcommand, type Context, type Subcommand } from '../cli/subcommand';
 import { forEachBroker } from './for-each-broker';
 
@@ -21,6 +21,7 @@ const cleaning = (
     destructive: true,
     isPerBroker: true,
     flags: where,
+    checkOptions: ({ brokerAddr, cluster }) => refuseBrokerWithCluster(brokerAddr, cluster),
     defaultClusters: allClusters,
     async run({ admin, confirmAction }, { brokerAddr, cluster }) {
       const locations = await admin.brokers.find({ address: brokerAddr, cluster });
@@ -66,6 +67,7 @@ export const setCommitLogReadAheadMode = clusterChange({
     cluster: text('-c, --clusterName <name>', 'the brokers of a cluster'),
     mode: requiredText('-m, --commitLogReadAheadMode <0|1>', '0 read ahead, 1 do not'),
   },
+  checkOptions: ({ brokerAddr, cluster }) => refuseBrokerWithCluster(brokerAddr, cluster),
   async run({ admin }, { brokerAddr, cluster, mode }) {
     if (mode !== '0' && mode !== '1') throw new ClientError('BAD_OPTION', `the mode is 0 or 1, not ${mode}`);
     return forEachBroker(

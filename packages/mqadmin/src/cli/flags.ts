@@ -126,6 +126,14 @@ export const brokerOrCluster = {
   clusterName: text('-c, --clusterName <name>', 'the brokers of a cluster'),
 } satisfies Flags;
 
+/** @throws ClientError BAD_OPTION if both are given, because one of them would be ignored */
+export function refuseBrokerWithCluster(broker: string | undefined, cluster: string | undefined): void {
+  if (broker === undefined || cluster === undefined) return;
+  throw new ClientError('BAD_OPTION', 'expected either -b or -c, found both', {
+    hint: 'keep -b for the brokers that it names, or -c for the whole cluster',
+  });
+}
+
 /** @throws ClientError BAD_OPTION unless exactly one of the two is given */
 export function brokerSelectorOf({
   brokerAddr,
@@ -140,10 +148,6 @@ export function brokerSelectorOf({
   if (brokerAddr === undefined && clusterName === undefined) {
     throw new ClientError('BAD_OPTION', 'either -b, --brokerAddr or -c, --clusterName is needed');
   }
-  if (brokerAddr !== undefined && clusterName !== undefined) {
-    throw new ClientError('BAD_OPTION', 'expected either -b, --brokerAddr or -c, --clusterName, found both', {
-      hint: 'keep -b for one broker, or -c for the whole cluster',
-    });
-  }
+  refuseBrokerWithCluster(brokerAddr, clusterName);
   return { address: brokerAddr, cluster: clusterName };
 }

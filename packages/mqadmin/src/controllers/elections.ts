@@ -1,6 +1,6 @@
 import type { History } from '@batonmq/admin';
 import { incidentsOf, type Election } from '@batonmq/admin/internals';
-import { requiredText, text, integerOr } from '../cli/flags';
+import { requiredText, text, integerOr, refuseBrokerWithCluster } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { table, timeText } from '../output/view';
 import { controllers } from './groups';
@@ -36,6 +36,7 @@ export const electionHistory = subcommand({
     count: integerOr(20, '--count <count>', 'maximum number of rows per table, newest first'),
   },
   async run({ admin }, { brokerName, cluster, count }) {
+    refuseBrokerWithCluster(brokerName, cluster);
     const history = await admin.controllers.history(brokerName, cluster, count);
     const unobserved = new Set(
       incidentsOf(history.elections).flatMap(({ steps, isStartKnown }) => (isStartKnown ? [] : steps)),

@@ -1,7 +1,7 @@
 import { ClientError, type ReplicaGroup } from '@batonmq/admin';
 import { ResponseCode, responseCodeOf } from '@batonmq/admin/internals';
 import { absent, withAbsence } from '../cli/absence';
-import { flag, requiredText, text, integer } from '../cli/flags';
+import { flag, requiredText, text, integer, refuseBrokerWithCluster } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import type { View } from '../output/view';
 import { lossOf, previewOf } from './preview';
@@ -27,6 +27,7 @@ async function namesOf(
   brokerName: string | undefined,
   cluster: string | undefined,
 ): Promise<string[]> {
+  refuseBrokerWithCluster(brokerName, cluster);
   if (brokerName !== undefined) return [brokerName];
   if (cluster === undefined) {
     throw new ClientError('BAD_OPTION', 'either -b, --brokerName or -c, --clusterName is needed');

@@ -1,7 +1,7 @@
 import type { HaStatus } from '@batonmq/admin/internals';
 import { ClientError } from '@batonmq/admin';
 import { clusterQuery } from '../cli/cluster-query';
-import { text, integer } from '../cli/flags';
+import { brokerSelectorOf, text, integer } from '../cli/flags';
 import { table, timeText, type View } from '../output/view';
 
 const interval = integer('-i, --interval <seconds>', 'repeat at this interval');
@@ -13,10 +13,7 @@ export const haStatus = clusterQuery({
     interval,
   },
   async run({ admin }, { cluster, broker }): Promise<View> {
-    if (cluster === undefined && broker === undefined) {
-      throw new ClientError('BAD_OPTION', 'either -b, --brokerAddr or -c, --clusterName is needed');
-    }
-    const locations = await admin.brokers.masters({ address: broker, cluster });
+    const locations = await admin.brokers.masters(brokerSelectorOf({ brokerAddr: broker, clusterName: cluster }));
     const all = await Promise.all(
       locations.map(async ({ address }) => ({ address, status: await admin.brokers.haStatus(address) })),
     );

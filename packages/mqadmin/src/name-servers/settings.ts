@@ -62,14 +62,14 @@ const writePerm = (isWritable: boolean): Subcommand<typeof brokerName> =>
       const { admin } = context;
       await brokerWait(context).forRegistration({ brokerName: name });
       const counts = await admin.nameServers.setWritable(name, isWritable);
-      const isAbsent = [...counts.values()].every((count) => count === 0);
-      const absence = `no name server has a route to the broker ${name}`;
-      if (isAbsent && isWritable) throw new ClientError('NOT_FOUND', absence);
+      if ([...counts.values()].every((count) => count === 0)) {
+        throw new ClientError('NOT_FOUND', `no name server has a route to the broker ${name}`);
+      }
       const verb = isWritable ? 'add' : 'wipe';
       const lines = [...counts].map(
         ([address, count]) => `${verb} write perm of broker[${name}] in name server[${address}] OK, ${count}`,
       );
-      return withAbsence(done(lines, Object.fromEntries(counts)), isAbsent, absence);
+      return done(lines, Object.fromEntries(counts));
     },
   });
 

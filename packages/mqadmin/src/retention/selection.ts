@@ -1,6 +1,6 @@
-import { ClientError, type BrokerSelector } from '@batonmq/admin';
+import type { BrokerSelector } from '@batonmq/admin';
 import { isBrokerName } from '../cli/cluster-change';
-import { text, type Flags, type ValuesOf } from '../cli/flags';
+import { refuseBrokerWithCluster, text, type Flags, type ValuesOf } from '../cli/flags';
 
 export const groupOrCluster = {
   broker: text('-b, --broker <name|address>', 'one replica group, or host:port of one of its brokers'),
@@ -10,6 +10,6 @@ export const groupOrCluster = {
 /** @throws ClientError BAD_OPTION if both are given */
 export function groupSelectorOf({ broker, clusterName }: ValuesOf<typeof groupOrCluster>): BrokerSelector {
   if (broker === undefined) return { cluster: clusterName };
-  if (clusterName !== undefined) throw new ClientError('BAD_OPTION', 'expected either -b or -c, found both');
+  refuseBrokerWithCluster(broker, clusterName);
   return isBrokerName(broker) ? { brokerName: broker } : { address: broker };
 }

@@ -1,5 +1,5 @@
 import { ClientError, type Admin, type StaticTopicPlan } from '@batonmq/admin';
-import { requiredText, requiredInteger, text } from '../cli/flags';
+import { refuseBrokerWithCluster, requiredText, requiredInteger, text } from '../cli/flags';
 import { clusterChange } from '../cli/cluster-change';
 import { done } from '../output/view';
 import { counted } from '../output/counted';
@@ -38,6 +38,7 @@ const leadersText = ({ leaders }: StaticTopicPlan): string =>
 
 /** @throws ClientError BAD_OPTION, NOT_FOUND */
 async function namesOf(admin: Admin, which: { brokers: string | undefined; clusters: string | undefined }) {
+  refuseBrokerWithCluster(which.brokers, which.clusters);
   const split = (list: string): string[] => list.split(',').map((name) => name.trim());
   const { brokers, clusters } = await admin.clusterInfo();
   const names =

@@ -116,6 +116,23 @@ describe('without a permission', () => {
   });
 });
 
+describe('with a broker, and a cluster that does not have it', () => {
+  inNewScene();
+  it('each command that takes both fails', async () => {
+    const ignoring: string[] = [];
+    for (const { name, load } of allEntries()) {
+      const flags = Object.values((await load()).flags).filter(({ description }) => !description.startsWith('ignored'));
+      const definitions = flags.map(({ definition }) => definition);
+      const broker = definitions.find((one) => /^-b, --broker(Addr|Names?|s)? /.test(one));
+      if (broker === undefined || !definitions.some((one) => one.startsWith('-c, --cluster'))) continue;
+      const line = ROWS.find((row) => nameOf(row) === name)!.line.replace(/ -[bc] \S+/g, '');
+      const { code } = await scene.run(`${line} -b ${broker.includes('address') ? '{a}' : 'broker-a'} -c Elsewhere`);
+      if (code === 0) ignoring.push(name);
+    }
+    expect(ignoring).toEqual([]);
+  });
+});
+
 describe('for each kind of consumer group', () => {
   inNewScene(() => scene.must('updateSubGroup -c DefaultCluster -g made'));
   const rows = GROUP_KINDS.flatMap((group) =>

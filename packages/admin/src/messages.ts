@@ -246,6 +246,13 @@ export class MessageAdmin {
     return { minOffset: Math.max(0, min), maxOffset: max };
   }
 
+  /** Changes when a queue is compacted. Undefined for other queues, and at RocketMQ's brokers. @internal */
+  async removedCount(queue: RoutedQueue): Promise<number | undefined> {
+    const request = Requests.GetMinOffset.request(queue);
+    const response = await this.rpc.invoke(await this.addressOf(queue), `the offset in ${queue.topic}`, request);
+    return Requests.GetMinOffset.response.header.of(response).removedCount;
+  }
+
   /** Offset of the first message stored at or after a time; the end of the queue when there is none. */
   offsetAt(queue: RoutedQueue, timestamp: number): Promise<number> {
     return this.offset(queue, Requests.SearchOffsetByTimestamp.request({ ...queue, timestamp }));

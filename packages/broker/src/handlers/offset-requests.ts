@@ -160,8 +160,9 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
     return offsetResponse(store.maxOffsetInQueue(topic, queueId));
   });
 
-  router.handle(Requests.GetMinOffset, ({ header: { topic, queueId } }) => {
-    return offsetResponse(Math.max(0, queues.minOffsetInQueue(topic, queueId)));
+  router.handle(Requests.GetMinOffset, ({ header: { topic, queueId }, reply }) => {
+    const offset = Math.max(0, queues.minOffsetInQueue(topic, queueId));
+    return reply({ offset, removedCount: queues.removedCount(topic, queueId) });
   });
 
   router.handle(Requests.GetEarliestMsgStoreTime, async ({ header: { topic, queueId }, request, reply }) => {

@@ -10,6 +10,8 @@ export interface QueueSpan {
   readonly to: number;
   /** Whether `to` is the end of the queue, and no limit that the user has set. */
   readonly isOpen?: boolean;
+  /** Of a compacted queue: the messages that had been removed before the span was taken. */
+  readonly removedCount?: number | undefined;
 }
 
 /** Store times in epoch ms, both inclusive. */
@@ -27,10 +29,11 @@ export async function spanOf({ messages }: Admin, queue: RoutedQueue, { begin, e
     });
   }
 
+  const removedCount = await messages.removedCount(queue);
   const { minOffset, maxOffset } = await messages.range(queue);
   const from = begin === undefined ? minOffset : await messages.offsetAt(queue, begin);
   const to = end === undefined ? maxOffset : Math.min(maxOffset, await messages.offsetAt(queue, end + 1));
-  return { queue, from, to, isOpen: end === undefined };
+  return { queue, from, to, isOpen: end === undefined, removedCount };
 }
 
 /** What each queue of a topic has now of a period. @param parent for an LMQ, the topic that provides its route */
@@ -43,32 +46,50 @@ export async function spansOf(admin: Admin, topic: string, period: Period, paren
 }
 
 /**
- * Compaction removes a message in favour of a later one with its key, which may lie behind the span. So if an open span
- * has gaps, what has been stored since is read too. A filter leaves gaps as well, which then tell nothing.
+ * Compaction removes a message in favour of a later one with its key, which may lie behind the span. An open span is
+ * therefore read on after a compaction, and any other is reported to `onExpired`.
  */
 export async function* readSpan(
   { messages }: Admin,
-  { queue, from, to, isOpen = false }: QueueSpan,
+  span: QueueSpan,
   tags: string | undefined,
   maxPerPull: number | undefined,
   onExpired: (error: ClientError) => void,
 ): AsyncGenerator<Delivery> {
-  let mayGrow = isOpen && tags === undefined;
+  const { queue, isOpen = false } = span;
+  let { from, to, removedCount } = span;
+  // Gaps are the only sign at RocketMQ's brokers, but a filter leaves them too.
+  let trustsGaps = isOpen && tags === undefined;
   const expire = (error: ClientError): void => {
-    mayGrow = false;
+    trustsGaps = false;
     onExpired(error);
   };
-  for (let start = from, end = to; ;) {
-    let missing = end - start;
-    for await (const message of messages.read(queue, start, end, tags, 'TAG', maxPerPull, expire)) {
+
+  for (;;) {
+    let missing = to - from;
+    for await (const message of messages.read(queue, from, to, tags, 'TAG', maxPerPull, expire)) {
       missing--;
       yield message;
     }
-    if (missing <= 0 || !mayGrow) return;
-    start = end;
-    end = (await messages.range(queue)).maxOffset;
+    if (missing <= 0) return;
+
+    const removedNow = removedCount === undefined ? undefined : await messages.removedCount(queue);
+    if (removedNow === removedCount && !trustsGaps) return;
+    const { maxOffset } = await messages.range(queue);
+    if (maxOffset <= to) return;
+    if (!isOpen) return onExpired(compactedMeanwhile(queue));
+    from = to;
+    to = maxOffset;
+    removedCount = removedNow;
   }
 }
+
+const compactedMeanwhile = ({ topic, brokerName, queueId }: RoutedQueue): ClientError =>
+  new ClientError(
+    'REQUEST_FAILED',
+    `queue ${queueId} of ${topic} on ${brokerName} was compacted while it was read, so keys of the period may be missing`,
+    { hint: 'leave out the end time to get every key, or repeat the command to get what is left of the period' },
+  );
 
 /** Reads one span after the other. */
 export async function* readSpans(admin: Admin, spans: readonly QueueSpan[], tags?: string): AsyncGenerator<Delivery> {

@@ -1,5 +1,5 @@
 import { RequestCode, flag, int32, int64, optional, orElse, text } from '@batonmq/remoting';
-import { timeBound } from '@batonmq/remoting/internals';
+import { sentAs, timeBound } from '@batonmq/remoting/internals';
 import { queueOffsets } from '../bodies/clients';
 import { bytesBody, jsonBody } from '../bodies/codecs';
 import { dataVersion } from '../bodies/metadata';
@@ -55,7 +55,13 @@ export const GetMaxOffset = defineRequest({
 export const GetMinOffset = defineRequest({
   code: RequestCode.GET_MIN_OFFSET,
   header: { topic: text(), queueId: int32() },
-  response: { header: { offset: int64() } },
+  response: {
+    header: {
+      offset: int64(),
+      /** BatonMQ extension, for a compacted queue: how many of its offsets have no message. */
+      removedCount: sentAs('batonRemovedCount', optional(int64())),
+    },
+  },
   servedBy: 'master',
   classicSlaveFallback: true,
   retry: 'idempotent',

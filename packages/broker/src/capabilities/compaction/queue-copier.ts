@@ -174,6 +174,10 @@ export class QueueCopier {
     const copiedEnd = queue.isDamaged ? position : Math.min(position, queue.maxOffset);
     return {
       minOffset: queue.isDamaged ? 0 : queue.minOffset,
+      // A getter, because each pull makes a source, and this visits all segments.
+      get removedCount() {
+        return queue.maxOffset - queue.count;
+      },
       get: (offset, ...limits) => {
         if (hasBacklog && offset >= copiedEnd) {
           return store.getMessages(topic, queueId, Math.max(offset, position), ...limits);

@@ -24,6 +24,8 @@ export interface ExpiredPrefix {
 /** A queue that is not read from the commit log. */
 export interface QueueSource {
   readonly minOffset: number;
+  /** How many of its offsets have no message. */
+  readonly removedCount?: number;
   get(offset: number, maxCount: number, maxBytes: number, filter?: MessageFilter): GetResult;
 }
 
@@ -88,6 +90,11 @@ export class Queues {
   /** Whether a queue is read from a `QueueSource`. */
   hasSource(topic: string, queueId: number): boolean {
     return this.find(topic, queueId) !== undefined;
+  }
+
+  /** See `QueueSource.removedCount`. Undefined for a queue that has all its messages. */
+  removedCount(topic: string, queueId: number): number | undefined {
+    return this.find(topic, queueId)?.removedCount;
   }
 
   /** It is then the only archive. @throws BrokerError BAD_CONFIG if there is one already */

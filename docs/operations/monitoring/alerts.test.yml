@@ -32,6 +32,18 @@ tests:
           - exp_labels: { severity: critical, cluster: c, broker_set: a }
             exp_annotations:
               summary: 'no other machine can connect to the master of a, and no replica can take over: open its ports, or stop it and run mqadmin doctor'
+  - name: a lite topic that waits fires an alert for its group
+    interval: 1m
+    input_series:
+      - series: 'batonmq_lite_lag_latency_milliseconds{cluster="c",consumer_group="hooks",topic="tenants"}'
+        values: '0+60000x20'
+    alert_rule_test:
+      - { eval_time: 12m, alertname: BatonMQLiteConsumersLate, exp_alerts: [] }
+      - eval_time: 18m
+        alertname: BatonMQLiteConsumersLate
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: c, consumer_group: hooks, topic: tenants }
+            exp_annotations: { summary: 'a lite topic of tenants has waited ten minutes for hooks' }
   - name: a backlog that holds a filling disk fires an alert with the command that releases it
     interval: 1m
     input_series:

@@ -91,6 +91,12 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: '{{ $labels.consumer_group }} lags by more than ten minutes on {{ $labels.topic }}' }
+      - alert: BatonMQLiteConsumersLate
+        expr: max by (cluster, consumer_group, topic) (batonmq_lite_lag_latency_milliseconds) > 600000
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'a lite topic of {{ $labels.topic }} has waited ten minutes for {{ $labels.consumer_group }}'
       - alert: BatonMQDiskNearlyFull
         expr: batonmq_storage_free_bytes / (batonmq_storage_free_bytes + rocketmq_storage_size_bytes) < 0.2
         for: 1m

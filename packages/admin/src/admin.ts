@@ -70,7 +70,7 @@ export class Admin {
   readonly liteTopics: LiteTopicAdmin;
   readonly retention: RetentionAdmin;
   readonly groups: GroupAdmin;
-  readonly lag: LagAdmin = new LagAdmin(this);
+  readonly lag: LagAdmin = new LagAdmin(this, () => this.session.host);
   readonly offsets: OffsetAdmin = new OffsetAdmin(this);
   readonly messages: MessageAdmin;
   readonly deadLetters: DeadLetterAdmin;

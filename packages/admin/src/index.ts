@@ -30,3 +30,4 @@ export type { DelayedCount } from './delayed-count';
 export type { Release } from './release';
 export type { ReleaseUse } from './doctor/checks/releases';
 export type { ClusterReport } from './doctor/each-cluster';
+export type { LiteBacklog, LiteTopicLag } from './lite-backlog';

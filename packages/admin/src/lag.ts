@@ -1,9 +1,19 @@
 import type { MessageQueue } from '@batonmq/client/internals';
 import { ClientError } from '@batonmq/cluster-client';
+import type { Host } from '@batonmq/host';
+import { sleep } from '@batonmq/host/internals';
 import { isInternalGroup, type ConsumerConnection } from '@batonmq/protocol';
 import type { AdminApis } from './admin-apis';
+import type { BrokerLocation } from './cluster';
 import { mapLimited } from './concurrency';
+import { isDenied } from './errors';
 import type { QueueProgress } from './groups';
+import { liteBacklogAt, mergeLiteBacklogs, type LiteBacklog } from './lite-backlog';
+import { liteParentOf } from './views/group-lags';
+
+/** A master measures a large parent topic in the background. */
+const MEASURING_MS = 120_000;
+const MEASURING_PAUSE_MS = 500;
 
 /** A group's backlog in one queue, in messages. */
 export interface QueueLag extends QueueProgress {
@@ -15,7 +25,10 @@ export interface QueueLag extends QueueProgress {
   readonly client?: string | undefined;
 }
 
-/** A group's backlog; `lag` and `inflight` are the sums over `queues`. @source ConsumerProgressSubCommand */
+/**
+ * A group's backlog; `lag` and `inflight` are the sums over `queues`, unless it is a lite group.
+ * @source ConsumerProgressSubCommand
+ */
 export interface GroupLag {
   readonly group: string;
   /** Number of online consumers. */
@@ -27,6 +40,8 @@ export interface GroupLag {
   readonly queues: readonly QueueLag[];
   /** Undefined if the group is offline. */
   readonly connection: ConsumerConnection | undefined;
+  /** Only of a lite group, which has neither `queues` nor `connection`, and whose `inflight` is not measured. */
+  readonly lite?: LiteBacklog;
 }
 
 interface LagOptions {
@@ -43,17 +58,33 @@ export const lagOf = (queues: readonly QueueProgress[]): number =>
     0,
   );
 const keyOf = ({ topic, brokerName, queueId }: MessageQueue): string => `${topic}@${brokerName}@${queueId}`;
-const isUsed = ({ queues, online }: GroupLag): boolean => queues.length > 0 || online > 0;
+const isUsed = ({ queues, online, lite }: GroupLag): boolean => queues.length > 0 || online > 0 || lite !== undefined;
 
 /** Consumer lag, collected from the masters. */
 export class LagAdmin {
-  constructor(private readonly admin: AdminApis) {}
+  constructor(
+    private readonly admin: AdminApis,
+    private readonly hostOf: () => Pick<Host, 'clock' | 'timers'>,
+  ) {}
 
   /**
    * Returns one group's lag, queue by queue.
    * @throws ClientError NOT_FOUND if it does not exist, and has neither offsets nor an online consumer
    */
   async of(group: string, options: LagOptions = {}): Promise<GroupLag> {
+    const { brokers, groups } = this.admin;
+    const masters = await brokers.masters({ cluster: options.cluster }, options.topic);
+    const parents = await mapLimited(masters, ({ address }) =>
+      // Reading the offsets names the denial.
+      groups
+        .findConfig(address, group)
+        .then(liteParentOf, (error: unknown) => (isDenied(error) ? undefined : Promise.reject(error))),
+    );
+    const liteMasters = masters.filter(
+      (_, at) => parents[at] !== undefined && (options.topic ?? parents[at]) === parents[at],
+    );
+    if (liteMasters.length > 0) return this.readLite(group, liteMasters);
+
     const lag = await this.read(group, options);
     if (!isUsed(lag) && !(await this.admin.groups.exists(group, { cluster: options.cluster }))) {
       throw new ClientError('NOT_FOUND', `the group ${group} has no offsets and no online consumer`);
@@ -69,10 +100,17 @@ export class LagAdmin {
     return { ...lag, queues: lag.queues.map((queue) => ({ ...queue, client: owners.get(keyOf(queue)) })) };
   }
 
-  /** Lists the groups that have offsets or online consumers, largest lag first. */
+  /** Lists the lite groups, and those that have offsets or online consumers, largest lag first. */
   async all(cluster?: string): Promise<GroupLag[]> {
-    const names = (await this.admin.groups.list({ cluster })).filter((group) => !isInternalGroup(group));
-    const groups = await mapLimited(names, (group) => this.read(group, { cluster }));
+    const copies = await mapLimited(await this.admin.brokers.masters({ cluster }), async (master) =>
+      (await this.admin.groups.configs(master.address)).map((config) => ({ master, config })),
+    );
+    const byName = Map.groupBy(copies.flat(), ({ config }) => config.groupName);
+    const listed = [...byName].filter(([group]) => !isInternalGroup(group));
+    const groups = await mapLimited(listed, ([group, own]) => {
+      const liteMasters = own.filter(({ config }) => liteParentOf(config) !== undefined).map(({ master }) => master);
+      return liteMasters.length > 0 ? this.readLite(group, liteMasters) : this.read(group, { cluster });
+    });
     return groups.filter(isUsed).sort((a, b) => b.lag - a.lag);
   }
 
@@ -96,6 +134,36 @@ export class LagAdmin {
       ),
     );
     return { ...stats, consumeStatsList: rows };
+  }
+
+  /** @throws ClientError TIMEOUT if it is not measured in time; NOT_FOUND */
+  private async readLite(group: string, masters: readonly BrokerLocation[]): Promise<GroupLag> {
+    const { clock, timers } = this.hostOf();
+    const deadlineMs = clock.monotonicMs() + MEASURING_MS;
+    while (clock.monotonicMs() < deadlineMs) {
+      const lite = mergeLiteBacklogs(await mapLimited(masters, (master) => liteBacklogAt(this.admin, master, group)));
+      if (lite === undefined) throw new ClientError('NOT_FOUND', `the group ${group} has been deleted`);
+      if (lite.lag !== undefined) {
+        const { consumeTps } = await this.admin.groups.progressAmong(masters, {
+          consumerGroup: group,
+          topic: lite.parent,
+        });
+        return {
+          group,
+          online: lite.clients.length,
+          lag: lite.lag,
+          inflight: 0,
+          consumeTps,
+          queues: [],
+          connection: undefined,
+          lite,
+        };
+      }
+      await sleep(timers, MEASURING_PAUSE_MS);
+    }
+    throw new ClientError('TIMEOUT', `the lag of the lite group ${group} is still being measured`, {
+      hint: 'ask again',
+    });
   }
 
   private async read(group: string, { topic, cluster }: LagOptions): Promise<GroupLag> {

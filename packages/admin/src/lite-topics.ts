@@ -1,8 +1,11 @@
 import { Requests } from '@batonmq/protocol';
-import type { Reply, RequestType } from '@batonmq/remoting';
+import type { Reply, RequestHeader, RequestType } from '@batonmq/remoting';
 import type { AdminRpc } from './admin-rpc';
 
 type BodyOf<T extends RequestType> = Promise<Reply<T>['body']>;
+
+/** A reset of a whole group visits up to a million lite topics. */
+const RESET_TIMEOUT_MS = 600_000;
 
 /** Lite topics, as one master knows them (news-5.5.md 3.8). Each lite topic is in one replica group. */
 export class LiteTopicAdmin {
@@ -51,6 +54,16 @@ export class LiteTopicAdmin {
       liteTopic,
       topK,
     });
+  }
+
+  /** Moves or resumes a group. `offsets.planReset` does the former for all masters. @internal */
+  reset(
+    address: string,
+    header: RequestHeader<typeof Requests.ResetLiteTopics>,
+  ): BodyOf<typeof Requests.ResetLiteTopics> {
+    const what = `resetting the lite group ${header.group}`;
+    const timeoutMs = header.liteTopic === undefined ? RESET_TIMEOUT_MS : 15_000;
+    return this.rpc.json(address, what, Requests.ResetLiteTopics, header, { timeoutMs });
   }
 
   /** Makes the broker look for messages in all subscriptions of a group, or of one of its consumers. */

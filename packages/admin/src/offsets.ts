@@ -7,6 +7,7 @@ import type { BrokerLocation, BrokerSelector } from './cluster';
 import { mapLimited } from './concurrency';
 import type { QueueProgress } from './groups';
 import { lagOf } from './lag';
+import { checkLiteTopicFound, resetLiteAt } from './lite-reset';
 import { changeEach } from './change-each';
 import { checkResettable, previewAt, type QueueReset, type ResetRequest, type ResetTarget } from './reset-preview';
 import { mayHave } from './may-have';
@@ -31,14 +32,17 @@ export interface MovePlan<Result> extends ResetPlan<Result> {
   readonly skipped: number;
 }
 
-/** Selects the masters of a reset, and optionally one queue at each. */
+/** Selects the masters of a reset, and optionally one queue at each, or one lite topic of a lite group. */
 export interface ResetSelector extends BrokerSelector {
   readonly queueId?: number | undefined;
+  readonly liteTopic?: string | undefined;
 }
 
 /** What a reset does at one master. */
 interface Step {
   readonly address: string;
+  readonly brokerName: string;
+  readonly isLite: boolean;
   readonly queues: readonly QueueReset[];
 }
 
@@ -57,8 +61,10 @@ const movePlanOf = <Result>(queues: readonly QueueReset[], apply: () => Promise<
 });
 
 /** A broker takes a negative or missing number for the end of all queues. @throws ClientError BAD_OPTION */
-function checkNumbers(to: ResetTarget, queueId: number | undefined): void {
-  if (typeof to === 'object' && queueId === undefined) throw new ClientError('BAD_OPTION', 'an offset needs a queue');
+function checkNumbers(to: ResetTarget, queueId?: number, liteTopic?: string): void {
+  if (typeof to === 'object' && (queueId ?? liteTopic) === undefined) {
+    throw new ClientError('BAD_OPTION', 'an offset needs a queue or a lite topic');
+  }
   const target = typeof to === 'object' ? { offset: to.offset } : { time: to === 'end' ? 0 : to };
   for (const [name, value] of Object.entries({ ...target, queue: queueId ?? 0 })) {
     if (Number.isSafeInteger(value) && value >= 0) continue;
@@ -74,26 +80,34 @@ export class OffsetAdmin {
 
   /**
    * Plans a server-side reset, for an online or offline group. Its result is the new offset of each queue.
-   * @param to a store time in epoch ms, 'end' to skip the backlog, or with `queueId` an offset
+   * @param to a store time in epoch ms, 'end' to skip the backlog, or with `queueId` or `liteTopic` an offset
    * @throws ClientError BAD_OPTION, NOT_FOUND or REQUEST_FAILED for a reset that one of the masters would reject
    */
   async planReset(
     group: string,
     topic: string,
     to: ResetTarget,
-    { queueId, ...selector }: ResetSelector = {},
+    { queueId, liteTopic, ...selector }: ResetSelector = {},
   ): Promise<MovePlan<(MessageQueue & { offset: number })[]>> {
     const { admin } = this;
-    checkNumbers(to, queueId);
+    checkNumbers(to, queueId, liteTopic);
+    const request = { group, topic, to, queueId, liteTopic };
     const change = Requests.InvokeBrokerToResetOffset.request({ group, topic, queueId: -1, timestamp: -1 });
     const steps = await mapLimited(await admin.topics.masters(topic, selector), async (selected) => {
       // A slave would forward the reset, but lacks the group's members and its latest offsets.
       const { brokerId, brokerName } = selected;
       const [master = selected] = brokerId === 0 ? [] : await admin.topics.masters(topic, { brokerName });
-      return this.stepAt(master, { group, topic, to, queueId }, change);
+      return this.stepAt(master, request, change);
     });
+    const rows = steps.flatMap(({ queues }) => queues);
+    checkLiteTopicFound(request, rows);
 
-    const resetAt = ({ address, queues }: Step): Promise<(MessageQueue & { offset: number })[]> => {
+    const resetAt = async (step: Step): Promise<(MessageQueue & { offset: number })[]> => {
+      const { address, brokerName, queues } = step;
+      if (step.isLite) {
+        const moved = queues.length === 0 ? [] : await resetLiteAt(admin, step, request, false);
+        return moved.map(({ resetOffset }) => ({ topic, brokerName, queueId: 0, offset: resetOffset }));
+      }
       const isOneQueue = queueId !== undefined || typeof to === 'object';
       const [only] = queues as [QueueReset];
       return admin.groups.reset(
@@ -103,15 +117,17 @@ export class OffsetAdmin {
         isOneQueue ? { queueId: only.queueId, offset: only.resetOffset } : to,
       );
     };
-    return movePlanOf(
-      steps.flatMap(({ queues }) => queues),
-      async () => (await changeEach(steps, resetAt)).flat(),
-    );
+    return movePlanOf(rows, async () => (await changeEach(steps, resetAt)).flat());
   }
 
   /** Lists the offset that `planReset` would give each queue now. Changes nothing. */
-  async previewReset(group: string, topic: string, to: number | 'end'): Promise<QueueReset[]> {
-    return [...(await this.planReset(group, topic, to)).queues];
+  async previewReset(
+    group: string,
+    topic: string,
+    to: number | 'end',
+    selector: ResetSelector = {},
+  ): Promise<QueueReset[]> {
+    return [...(await this.planReset(group, topic, to, selector)).queues];
   }
 
   /**
@@ -126,7 +142,7 @@ export class OffsetAdmin {
     selector: BrokerSelector = {},
   ): Promise<MovePlan<QueueReset[]>> {
     const { groups, topics } = this.admin;
-    checkNumbers(to, undefined);
+    checkNumbers(to);
     const online = (await groups.connection(group))?.connectionSet.length ?? 0;
     if (online > 0) {
       throw new ClientError(
@@ -141,6 +157,11 @@ export class OffsetAdmin {
     const masters = await topics.masters(topic, selector);
     const change = Requests.UpdateConsumerOffset.request({ consumerGroup: group, topic, queueId: 0, commitOffset: 0 });
     const steps = await mapLimited(masters, (master) => this.stepAt(master, { group, topic, to }, change));
+    if (steps.some(({ isLite }) => isLite)) {
+      throw new ClientError('REQUEST_FAILED', `${group} is a lite group and has no offsets by queue`, {
+        hint: 'use resetOffsetByTime',
+      });
+    }
     const rows = steps.flatMap(({ queues }) => queues);
     return movePlanOf(rows, async () => {
       await changeEach(steps, ({ address, queues }) => this.commitAt(address, group, topic, queues));
@@ -181,8 +202,18 @@ export class OffsetAdmin {
   /** @param change needs the same permissions as the requests that would apply the step */
   private async stepAt(master: BrokerLocation, request: ResetRequest, change: OutgoingRequest): Promise<Step> {
     await this.admin.groups.checkPermitted(master.address, `resetting the offsets of ${request.group}`, change);
-    await checkResettable(this.admin, master.address, request.group);
-    return { address: master.address, queues: await previewAt(this.admin, master, request) };
+    const { address, brokerName } = master;
+    const isLite = await checkResettable(this.admin, address, request.group);
+    if (!isLite && request.liteTopic !== undefined) {
+      throw new ClientError(
+        'BAD_OPTION',
+        `a lite topic needs a lite group, but ${request.group} is none at ${address}`,
+      );
+    }
+    const queues = await (isLite
+      ? resetLiteAt(this.admin, master, request, true)
+      : previewAt(this.admin, master, request));
+    return { address, brokerName, isLite, queues };
   }
 
   /** A broker ignores commits while a server-side reset waits for a consumer. Only another such reset replaces it. */

@@ -4,6 +4,7 @@ import type { BrokerLocation } from './cluster';
 import { mapLimited } from './concurrency';
 import { commandLine } from './doctor/remedy-commands';
 import type { QueueProgress } from './groups';
+import { liteParentOf } from './views/group-lags';
 
 /** A store time in epoch ms, the end of the queues, or an offset. */
 export type ResetTarget = number | 'end' | { readonly offset: number };
@@ -17,6 +18,8 @@ export interface QueueReset extends QueueProgress {
   readonly refetched: number;
   /** The stored messages that the group has not consumed, and no longer gets. */
   readonly skipped: number;
+  /** Only for a lite group. The row then has the sums over so many lite topics of one master. */
+  readonly liteTopicCount?: number;
 }
 
 export interface ResetRequest {
@@ -25,29 +28,29 @@ export interface ResetRequest {
   readonly to: ResetTarget;
   /** Default: all read queues. */
   readonly queueId?: number | undefined;
+  /** For a lite group. Default: all that its lag covers. */
+  readonly liteTopic?: string | undefined;
 }
 
 /**
  * Rejects the groups whose offsets a master would not reset, so that a preview fails where the reset would.
+ * @returns whether it is a lite group
  * @throws ClientError NOT_FOUND, REQUEST_FAILED
  */
-export async function checkResettable({ groups }: AdminApis, address: string, group: string): Promise<void> {
+export async function checkResettable({ groups }: AdminApis, address: string, group: string): Promise<boolean> {
   const config = await groups.findConfig(address, group);
   if (config === undefined) {
     throw new ClientError('NOT_FOUND', `the group ${group} does not exist at ${address}`, {
       hint: `check its name, select only the brokers that have it, or create it with ${commandLine(['updateSubGroup', '-b', address, '-g', group])}`,
     });
   }
-  if (config.attributes?.['lite.bind.topic'] !== undefined) {
-    throw new ClientError('REQUEST_FAILED', `${group} is a lite group and has no offsets by queue`, {
-      hint: 'subscribe to a lite topic with an offset option instead',
-    });
-  }
+  if (liteParentOf(config) !== undefined) return true;
   if ((await groups.connectionAt(address, group))?.messageModel === 'BROADCASTING') {
     throw new ClientError('REQUEST_FAILED', `the members of ${group} broadcast and keep their own offsets`, {
       hint: 'stop each, delete its offsets (Java: ~/.rocketmq_offsets), and start it with CONSUME_FROM_TIMESTAMP',
     });
   }
+  return false;
 }
 
 /**

@@ -77,5 +77,5 @@ export { propertiesOf } from './record/properties-of';
 export { PROPERTY_CRC, propertyCrcBefore } from './record/property-crc';
 export { readdressed } from './record/readdress';
 export { RecordCheck } from './record/record-check';
-export { lmqOffsetOf, splitRecord, withEditedProperties } from './record/split-record';
+export { lmqOffsetOf, splitRecord, withEditedProperties, withTopic } from './record/split-record';
 export { splitTopicGroup } from './topic-group-key';

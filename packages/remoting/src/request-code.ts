@@ -206,6 +206,8 @@ export const RequestCode = {
   REQUEUE_DEAD_LETTERS: 30090,
   /** For tools: returns many dead letters to their group. */
   REDRIVE_DEAD_LETTERS: 30091,
+  /** For tools: moves or resumes a lite group in its lite topics. */
+  RESET_LITE_TOPICS: 30095,
   POP_MESSAGE: 200050,
   ACK_MESSAGE: 200051,
   PEEK_MESSAGE: 200052,

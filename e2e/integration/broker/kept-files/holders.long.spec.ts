@@ -9,9 +9,9 @@ const LEVELS = '1s 2s 15m';
 /** Leaves something in the oldest log file. @returns a check that it is still delivered, `LONG_MS` later */
 type Holder = (at: KeepingDisk) => Promise<() => Promise<void>>;
 
-async function readLite(at: KeepingDisk, group: string, names: readonly string[]): Promise<string[]> {
+async function readLite(at: KeepingDisk, group: string, names: readonly string[], topic = 'chats'): Promise<string[]> {
   const bodies: string[] = [];
-  const consumer = new LiteConsumer({ ...at.client, group, topic: 'chats' }, (one) => void bodies.push(text(one)));
+  const consumer = new LiteConsumer({ ...at.client, group, topic }, (one) => void bodies.push(text(one)));
   await at.run(consumer.start());
   for (const name of names) await at.run(consumer.subscribe(name));
   await at.pass(5000);
@@ -86,6 +86,31 @@ const HOLDERS: Record<string, Holder> = {
       expect(await readLite(at, 'fast', ['ann'])).toEqual(['ann 2']);
       expect(await readLite(at, 'slow', ['ann', 'bob'])).toEqual(['ann 1', 'ann 2', 'bob 1']);
       expect(await readLite(at, 'all', [])).toEqual(['ann 1', 'ann 2', 'bob 1']);
+    };
+  },
+  async 'a redriven letter of a lite group'(at) {
+    await at.setAttributes('hooks', '+message.type=LITE');
+    const attributes = { '+lite.bind.topic': 'hooks', '+lite.sub.wildcard': 'true' };
+    for (const groupName of ['senders', 'loggers']) {
+      await at.run(at.admin.groups.save(at.address, { groupName, attributes }));
+    }
+    await at.pass(3000);
+    await at.run(at.producer.send({ topic: 'hooks', liteTopic: 'acme', body: 'bad' }));
+    const failing = new LiteConsumer({ ...at.client, group: 'senders', topic: 'hooks' }, () => {
+      throw new NonRetryableError('declined');
+    }).on('error', () => {});
+    await at.run(failing.start());
+    await at.pass(5000);
+    await at.run(failing.stop());
+    await at.run(at.admin.deadLetters.redrive('senders'));
+    await at.run(at.producer.send({ topic: 'hooks', liteTopic: 'acme', body: 'good' }));
+    return async () => {
+      expect(await readLite(at, 'senders', [], 'hooks')).toEqual(['bad', 'good']);
+      // The messages that `loggers` still needs can be replayed from the kept files.
+      const plan = await at.run(at.admin.offsets.planReset('senders', 'hooks', 1, { liteTopic: 'acme' }));
+      await at.run(plan.apply());
+      expect(await readLite(at, 'senders', [], 'hooks')).toEqual(['bad', 'bad', 'good']);
+      expect(await readLite(at, 'loggers', [], 'hooks')).toEqual(['bad', 'good']);
     };
   },
   async 'a lite topic without a group'(at) {

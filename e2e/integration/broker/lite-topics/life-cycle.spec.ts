@@ -231,11 +231,15 @@ describe('a lite topic', () => {
     const scrape = async (): Promise<string[]> => {
       let text = '';
       for await (const piece of prometheusText(host, cluster.master!.service!.core.metrics)) text += piece;
-      return text.match(/^(rocketmq_lmq|batonmq_lite)_.*[1-9]$/gm)?.map((line) => line.replace(/\{.*\}/, '')) ?? [];
+      return text.match(/^(rocketmq_lmq|batonmq_lite)_.* [1-9]\d*$/gm)?.map((line) => line.replace(/\{.*\}/, '')) ?? [];
     };
     await send('a', '0', '1');
     await cluster.world.run(100);
-    expect(await run(scrape())).toEqual(['rocketmq_lmq_number 1', 'batonmq_lite_lag_messages 2']);
+    expect(await run(scrape())).toEqual([
+      'rocketmq_lmq_number 1',
+      'batonmq_lite_lag_messages 2',
+      expect.stringMatching(/^batonmq_lite_lag_latency_milliseconds [1-9]/),
+    ]);
     await until(() => ends('a').every((end) => end === 0));
     expect(await run(scrape())).toEqual([
       'batonmq_lite_expired_total 1',
@@ -288,7 +292,6 @@ describe('a lite topic', () => {
 it('rejects changes of consumer offsets for a lite group, which would have no effect', async () => {
   const { cluster, admin, run } = await liteFixture();
   await expect(run(admin.offsets.planOfflineReset('gateway', PARENT, 0))).rejects.toThrow('gateway is a lite group');
-  await expect(run(admin.offsets.planReset('gateway', PARENT, 0))).rejects.toThrow('gateway is a lite group');
   const operator = new RemotingClient(cluster.client('operator'));
   for (const request of [
     Requests.InvokeBrokerToResetOffset.request({ topic: PARENT, group: 'gateway', queueId: -1, timestamp: 0 }),

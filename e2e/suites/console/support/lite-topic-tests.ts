@@ -1,5 +1,5 @@
 import type { LocalCluster } from 'batonmq';
-import { Producer } from '@batonmq/client';
+import { LiteConsumer, Producer } from '@batonmq/client';
 import type { Scene } from './scene';
 import { soon } from './tab';
 
@@ -40,12 +40,35 @@ export function liteTopicTests(scene: Scene<LocalCluster>): void {
       expect(await tab.rows('Consumer groups')).toEqual([['archive', 'Offline', '0', '3', 'replies']]),
     );
     await tab.click('archive');
-    await tab.sees('The group reads the lite topics of replies.');
+    await tab.sees('session-2');
     expect(await tab.value('Lag')).toBe('3');
     await tab.page.goto('/topics/replies');
     await soon('the group of the parent', async () =>
       expect(await tab.rows('Consumer groups')).toEqual([['archive', 'Offline', '0', '3']]),
     );
+
+    await tab.page.goto('/groups/archive');
+    await tab.begin('Reset offsets', {
+      'Lite topic (empty: all)': 'session-2',
+      'Reset to': 'The end (skip the backlog)',
+    });
+    await tab.sees('Messages delivered again: 0. Messages skipped: up to 2.');
+    expect(await tab.confirm()).toMatch(/were reset$/);
+    await soon('the lag of the other lite topic', async () => expect(await tab.value('Lag')).toBe('1'));
+
+    const consumer = new LiteConsumer(
+      { nameServers: cluster.namesrvAddress, group: 'archive', topic: 'replies' },
+      () => {},
+    );
+    try {
+      await consumer.start();
+      await tab.page.goto('/groups');
+      await soon('its consumer in the list', async () =>
+        expect(await tab.rows('Consumer groups')).toEqual([['archive', 'Online', '1', '0', 'replies']]),
+      );
+    } finally {
+      await consumer.stop();
+    }
     await tab.page.goto('about:blank');
     await cluster.admin.groups.delete(address, 'archive', true);
     await cluster.admin.topics.delete('replies', {});

@@ -36,7 +36,7 @@ export interface HandlingOptions extends DeadLetterSelection {
 
 /** Options of `admin.deadLetters.redrive`. */
 export interface RedriveOptions extends HandlingOptions {
-  /** Publishes to this topic, for all its groups. Default: a retry topic that only the group's consumers read. */
+  /** Publishes to this topic, for all its groups. Default: only the group's consumers get them. */
   readonly topic?: string | undefined;
 }
 
@@ -75,7 +75,7 @@ export class DeadLetterAdmin {
   constructor(
     private readonly session: Session,
     private readonly messages: MessageAdmin,
-    private readonly groups: Pick<GroupAdmin, 'connectionAt'>,
+    private readonly groups: Pick<GroupAdmin, 'connectionAt' | 'findConfig'>,
   ) {
     this.cursor = new BrokerOffsetStore(session, TOOLS_GROUP);
   }
@@ -100,8 +100,8 @@ export class DeadLetterAdmin {
   }
 
   /**
-   * Delivers dead letters again. For gRPC consumers a message starts with its first attempt. For others it keeps its
-   * count: if that exceeds `maxRetries`, it gets one more attempt.
+   * Delivers dead letters again. For gRPC and lite consumers a message starts with its first attempt. For others it
+   * keeps its count: if that exceeds `maxRetries`, it gets one more attempt.
    * @returns the number of messages
    * @throws ClientError BAD_OPTION if no `topic` is given and no online member would get the next message, which then
    * remains a dead letter; TIMEOUT if another redrive or discard does not end; REQUEST_FAILED, ABORTED

@@ -1,15 +1,16 @@
 import { BrokerOffsetStore, type MessageQueue, type Session } from '@batonmq/client/internals';
 import { ClientError } from '@batonmq/cluster-client';
 import { shellWord } from '@batonmq/host/internals';
-import { RETRY_PREFIX } from '@batonmq/message';
+import { PROPERTY, RETRY_PREFIX } from '@batonmq/message';
 import { originalTopic, type ConsumerConnection } from '@batonmq/protocol';
 import { mapLimited } from '../concurrency';
 import { filterAccepts } from '../filter-accepts';
 import type { GroupAdmin } from '../groups';
 import type { MessageAdmin } from '../messages';
 import { hasKeyedQueue } from '../queue-of-key';
+import { liteParentOf } from '../views/group-lags';
 import { inKeyOrder } from './in-key-order';
-import { returnToGroup } from './return-to-group';
+import { returnToGroup, returnToLiteGroup } from './return-to-group';
 import type { DeadLetter } from './selection';
 
 /** How some letters of one queue leave it. */
@@ -47,11 +48,21 @@ export const toTopic =
  * Only the group receives them, in the way in which the members that are online now get retries. Offsets do not tell
  * that way, because they outlast a change of the client.
  */
-export const toGroup =
-  (session: Session, messages: MessageAdmin, groups: Pick<GroupAdmin, 'connectionAt'>, group: string): Destination =>
-  async (queue, letters) => {
+export const toGroup = (
+  session: Session,
+  messages: MessageAdmin,
+  groups: Pick<GroupAdmin, 'connectionAt' | 'findConfig'>,
+  group: string,
+): Destination => {
+  const parents = new Map<string, Promise<string | undefined>>();
+  return async (queue, letters) => {
     const { topic, brokerName } = queue;
     const address = await session.routes.masterOf(topic, brokerName);
+    const parent = await parents.getOrInsertComputed(brokerName, () =>
+      groups.findConfig(address, group).then(liteParentOf),
+    );
+    if (parent !== undefined) return toLiteGroup(session, group, parent, queue, letters);
+
     const members = await groups.connectionAt(address, group, true);
     const poppedTopics = members?.poppedTopics;
     const topicOf = (letter: DeadLetter): string =>
@@ -79,13 +90,34 @@ export const toGroup =
     );
     return { send, refusal };
   };
+};
+
+/** The letters wait in their lite topics, so no consumer has to be online. */
+function toLiteGroup(
+  session: Session,
+  group: string,
+  parent: string,
+  queue: MessageQueue,
+  letters: readonly DeadLetter[],
+): Departure {
+  const refusal = refusalOf(
+    letters.find(({ properties }) => !properties.has(PROPERTY.liteTopic)),
+    ({ messageId }) => `${group} is a lite group, and message ${messageId} has no lite topic`,
+    '',
+  );
+  return { refusal, send: (accepted) => returnToLiteGroup(session, group, parent, queue, accepted) };
+}
 
 const isPush = (members: ConsumerConnection | undefined): boolean =>
   members?.consumeType === 'CONSUME_PASSIVELY' && members.messageModel !== 'BROADCASTING';
 
-function refusalOf(letter: DeadLetter | undefined, problemOf: (letter: DeadLetter) => string): Departure['refusal'] {
+function refusalOf(
+  letter: DeadLetter | undefined,
+  problemOf: (letter: DeadLetter) => string,
+  otherWay = 'start one, or ',
+): Departure['refusal'] {
   if (letter === undefined) return undefined;
   const selection = letter.messageId === '' ? '-m 1' : `-i ${shellWord(letter.messageId)}`;
-  const hint = `start one, or name a topic to publish to; in mqadmin, ${selection} -t <topic> publishes only this letter`;
+  const hint = `${otherWay}name a topic to publish to; in mqadmin, ${selection} -t <topic> publishes only this letter`;
   return { letter, error: new ClientError('BAD_OPTION', problemOf(letter), { hint }) };
 }

@@ -1,5 +1,5 @@
 import type { MessageQueue, Session } from '@batonmq/client/internals';
-import { succeeded } from '@batonmq/cluster-client';
+import { ClientError, succeeded } from '@batonmq/cluster-client';
 import { Requests } from '@batonmq/protocol';
 import { copyAtBroker } from './copy-at-broker';
 import { inKeyOrder } from './in-key-order';
@@ -17,14 +17,45 @@ export async function returnToGroup(
   letters: readonly DeadLetter[],
   popTopicOf: (letter: DeadLetter) => string | undefined,
 ): Promise<void> {
-  if (letters.length === 0) return;
+  if (await copiedAtBroker(session, group, queue, letters, popTopicOf)) return;
+  await inKeyOrder(letters, (letter) => sendBack(session, group, queue, letter, popTopicOf(letter)));
+}
+
+/**
+ * Copies letters of one queue to their lite topics, for their group alone.
+ * @throws ClientError REQUEST_FAILED
+ */
+export async function returnToLiteGroup(
+  session: Session,
+  group: string,
+  parent: string,
+  queue: MessageQueue,
+  letters: readonly DeadLetter[],
+): Promise<void> {
+  // With a topic, a broker that cannot do this refuses, instead of using a retry topic that the group does not read.
+  if (await copiedAtBroker(session, group, queue, letters, () => parent)) return;
+  throw new ClientError(
+    'REQUEST_FAILED',
+    `${queue.brokerName} cannot return these letters to the lite group ${group}`,
+    {
+      hint: `name ${parent} as the topic to publish to; all its groups then get them`,
+    },
+  );
+}
+
+async function copiedAtBroker(
+  session: Session,
+  group: string,
+  queue: MessageQueue,
+  letters: readonly DeadLetter[],
+  popTopicOf: (letter: DeadLetter) => string | undefined,
+): Promise<boolean> {
+  if (letters.length === 0) return true;
   const request = Requests.RedriveDeadLetters.request(
     { group, topic: queue.topic, queueId: queue.queueId },
     { letters: letters.map((letter) => ({ queueOffset: letter.queueOffset, popTopic: popTopicOf(letter) })) },
   );
-  if (await copyAtBroker(session, queue, request, `redriving dead letters on ${queue.brokerName}`)) return;
-
-  await inKeyOrder(letters, (letter) => sendBack(session, group, queue, letter, popTopicOf(letter)));
+  return copyAtBroker(session, queue, request, `redriving dead letters on ${queue.brokerName}`);
 }
 
 /** A send to the retry topic would not do: brokers dead-letter it again while an ordered consumer holds a lock. */

@@ -2,8 +2,10 @@ import type { GroupConfig } from '@batonmq/protocol';
 import type { AdminApis } from '../admin-apis';
 import { mapLimited } from '../concurrency';
 import { isBuiltInGroup } from '../groups';
+import { knownLiteBacklogAt, mergeLiteBacklogs } from '../lite-backlog';
 import { withObservedWaits } from '../queue-waits';
 import { mergeConnections, readMembers, type OnlineAt } from '../views/group-detail';
+import { liteParentOf } from '../views/group-lags';
 import type { Reachability } from '../views/reachability';
 import { stalledQueues } from './checks/consumers';
 import { laggingQueues } from './checks/lag';
@@ -28,14 +30,16 @@ export async function inspectGroups(
   const elapsedMs = atMs - (previous?.atMs ?? atMs);
 
   return mapLimited(groupNamesIn(tables), async (group) => {
-    const [progress, online] = await Promise.all([
+    const [progress, online, lite] = await Promise.all([
       admin.groups.progressAmong(masters, { consumerGroup: group, withWaits: true }),
       readConnections(admin, masters, group),
+      readLiteBacklog(admin, tables, group),
     ]);
     const connection = mergeConnections(online);
     const snapshot: GroupSnapshot = {
       group,
       connection,
+      lite,
       clients: connection?.connectionSet,
       queues: withObservedWaits(progress.queues, earlierQueues.get(group) ?? [], elapsedMs),
       ...settingsOf(group, tables),
@@ -70,6 +74,18 @@ function readConnections(admin: AdminApis, masters: readonly BrokerSnapshot[], g
       connection: await admin.groups.connectionAt(address, group, true),
     })),
   );
+}
+
+async function readLiteBacklog(
+  admin: AdminApis,
+  tables: readonly GroupTable[],
+  group: string,
+): Promise<GroupSnapshot['lite']> {
+  const parts = tables.flatMap(({ master, configs }) => {
+    const parent = liteParentOf(configs.get(group));
+    return parent === undefined ? [] : knownLiteBacklogAt(admin, master, group, parent);
+  });
+  return mergeLiteBacklogs(await Promise.all(parts));
 }
 
 /** Where the group is configured, and how. */

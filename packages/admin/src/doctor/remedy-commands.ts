@@ -24,6 +24,8 @@ export const REMEDY_COMMANDS = {
   $groupConfig: 'getConsumerConfig -g {group}',
   $rewindQueue: 'resetOffsetByTime -g {group} -t {topic} -b {address} -q {queueId} -s 0',
   $skipMessage: 'resetOffsetByTime -g {group} -t {topic} -b {brokerName} -q {queueId} -o {nextOffset}',
+  $resumeLiteTopic: 'resumeLiteTopic -g {group} -t {topic} -l {liteTopic}',
+  $skipLiteMessage: 'resetOffsetByTime -g {group} -t {topic} -l {liteTopic} -b {brokerName} -o {nextOffset}',
   $consumerProgress: 'consumerProgress -g {group}',
   $consumerStatus: 'consumerStatus -g {group}',
   $showMessage: 'queryMsgByOffset -t {topic} -b {brokerName} -i {queueId} -o {offset}',

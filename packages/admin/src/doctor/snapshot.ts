@@ -63,6 +63,8 @@ export interface GroupSnapshot {
   readonly members?: readonly GroupMember[];
   readonly isDisabled: boolean;
   readonly queues: readonly QueueProgress[];
+  /** Only of a lite group. */
+  readonly lite?: GroupDetail['lite'];
   /** Its settings at each master that has it. */
   readonly copies?: readonly { readonly cluster: string; readonly brokerName: string; readonly config: GroupConfig }[];
   /** The masters that lack the group and do not create it on demand. */

@@ -5,6 +5,8 @@ import { groupProblemsOf, groupWarningsOf } from '../doctor/checks/consumers';
 import { lagWarningsOf } from '../doctor/checks/lag';
 import { bySeverity, type Finding } from '../doctor/finding';
 import { listGroups, listTopics, type GroupEntry, type TopicEntry } from './catalog';
+import { knownLiteBacklogAt } from '../lite-backlog';
+import { liteParentOf } from './group-lags';
 import { readGroup, type GroupDetail } from './group-detail';
 import { collect, stateAfter, type PartialList, type Reachability, type Sources } from './reachability';
 import { readTopic, readTopicSizes, type TopicDetail, type TopicSize } from './topic-detail';
@@ -78,13 +80,24 @@ export class ClusterViews {
   /**
    * Counts online consumers, with one request per group and replica group: pass a page of `groups()`, not all.
    * A group is not called offline while a replica group, which may have its members, is missing.
+   * @param listed their entries in `groups()`, without which the consumers of a lite group are not counted
    */
-  async groupSizes(names: readonly string[]): Promise<PartialList<{ name: string; online: number | undefined }>> {
-    const { items, unreachable } = await collect(await this.sources(), ({ address }) =>
-      mapLimited(names, async (name) => ({ name, connection: await this.admin.groups.connectionAt(address, name) })),
+  async groupSizes(
+    names: readonly string[],
+    listed: readonly GroupEntry[] = [],
+  ): Promise<PartialList<{ name: string; online: number | undefined }>> {
+    const parents = new Map(listed.map(({ name, config }) => [name, liteParentOf(config)]));
+    const { items, unreachable } = await collect(await this.sources(), (source) =>
+      mapLimited(names, async (name) => {
+        const parent = parents.get(name);
+        if (parent !== undefined) {
+          return { name, ids: (await knownLiteBacklogAt(this.admin, source, name, parent))?.clients };
+        }
+        const connection = await this.admin.groups.connectionAt(source.address, name);
+        return { name, ids: connection?.connectionSet.map(({ clientId }) => clientId) };
+      }),
     );
-    const clientsOf = (name: string): string[] =>
-      items.flatMap((one) => (one.name === name && one.connection?.connectionSet) || []).map((one) => one.clientId);
+    const clientsOf = (name: string): string[] => items.flatMap((one) => (one.name === name && one.ids) || []);
     const none = unreachable.length === 0 ? 0 : undefined;
     return { items: names.map((name) => ({ name, online: new Set(clientsOf(name)).size || none })), unreachable };
   }

@@ -8,8 +8,9 @@ import { mapLimited } from '../concurrency';
 import { isDenied } from '../errors';
 import type { QueueProgress } from '../groups';
 import { lagOf } from '../lag';
+import { knownLiteBacklogAt, mergeLiteBacklogs, type LiteBacklog } from '../lite-backlog';
 import { queueKey, withObservedWaits } from '../queue-waits';
-import { liteLagAt, liteParentOf, sumOfKnown } from './group-lags';
+import { liteParentOf, sumOfKnown } from './group-lags';
 import { collect, type Reachability } from './reachability';
 
 /** Each takes a request, and a group may read a million LMQs. The age in further topics stays unknown. */
@@ -49,6 +50,7 @@ export interface GroupDetail {
   readonly lagMs: number | undefined;
   /** The parent topic of a lite group, which has no offsets by queue. */
   readonly liteParent: string | undefined;
+  readonly lite?: LiteBacklog | undefined;
   readonly queues: readonly QueueDetail[];
   readonly members: readonly GroupMember[];
   /** As the brokers know them; undefined if the group is offline. */
@@ -70,14 +72,15 @@ export async function readGroup(
   config?: GroupConfig,
 ): Promise<GroupDetail> {
   const liteParent = liteParentOf(config);
-  const { items, unreachable } = await collect(await reach.sources(), async ({ address, cluster }) => {
+  const { items, unreachable } = await collect(await reach.sources(), async (source) => {
+    const { address, cluster } = source;
     const [progress, connection] = await Promise.all([
       admin.groups.progressAt(address, group, undefined, true),
       admin.groups.connectionAt(address, group, true),
     ]);
     const queues = await withDelays(admin, address, group, progress.queues);
-    const liteLag = liteParent === undefined ? undefined : await liteLagAt(admin, address, group);
-    return [{ address, cluster, connection, queues, liteLag }];
+    const lite = liteParent === undefined ? undefined : await knownLiteBacklogAt(admin, source, group, liteParent);
+    return [{ address, cluster, connection, queues, lite }];
   });
 
   const atMs = reach.host.clock.wallMs();
@@ -90,15 +93,17 @@ export async function readGroup(
   const connection = mergeConnections(items);
   // Members that broadcast keep their own offsets, so any at the brokers are those of earlier members.
   const counted = connection?.messageModel === 'BROADCASTING' || liteParent !== undefined ? [] : queues;
-  const ages = counted.map(({ lagMs }) => lagMs);
+  const lite = mergeLiteBacklogs(items.map((one) => one.lite));
+  const ages = lite?.lag === undefined ? counted.map(({ lagMs }) => lagMs) : [lite.lag === 0 ? 0 : lite.oldest?.lagMs];
 
   return {
     atMs,
     cluster: items.find((one) => one.queues.length > 0)?.cluster ?? '',
-    lag: sumOfKnown(liteParent === undefined ? counted.map(({ lag }) => lag) : items.map(({ liteLag }) => liteLag)),
+    lag: liteParent === undefined ? sumOfKnown(counted.map(({ lag }) => lag)) : lite?.lag,
     lagMs:
       ages.length === 0 || ages.includes(undefined) ? undefined : (ages as number[]).reduce((a, b) => Math.max(a, b)),
     liteParent,
+    lite,
     queues,
     members: members.sort((a, b) => (a.clientId < b.clientId ? -1 : 1)),
     connection,

@@ -2,7 +2,8 @@ import type { AdminApis } from '../admin-apis';
 import { mapLimited } from '../concurrency';
 import { isDenied } from '../errors';
 import { lagOf } from '../lag';
-import { liteGroupsAt, liteLagAt, sumOfKnown } from './group-lags';
+import { knownLiteBacklogAt } from '../lite-backlog';
+import { liteGroupsAt, sumOfKnown } from './group-lags';
 import { collect, type PartialList, type Sources } from './reachability';
 
 /** A consumer group of one topic. Both numbers are undefined if the user may not read the group. */
@@ -21,18 +22,21 @@ export async function readTopicGroups(
   names: readonly string[],
   isParent: boolean,
 ): Promise<PartialList<TopicGroup>> {
-  const { items, unreachable } = await collect(sources, async ({ address }) => {
+  const { items, unreachable } = await collect(sources, async (source) => {
+    const { address } = source;
     const liteGroups = isParent ? await liteGroupsAt(admin, address, topic) : [];
     return mapLimited(names, async (name) => {
       try {
-        const [lag, connection] = await Promise.all([
-          liteGroups.includes(name)
-            ? liteLagAt(admin, address, name)
-            : admin.groups.progressAt(address, name, topic).then(({ queues }) => lagOf(queues)),
+        if (liteGroups.includes(name)) {
+          const lite = await knownLiteBacklogAt(admin, source, name, topic);
+          return { name, lag: lite?.lag, clients: lite?.clients ?? [] };
+        }
+        const [{ queues }, connection] = await Promise.all([
+          admin.groups.progressAt(address, name, topic),
           admin.groups.connectionAt(address, name),
         ]);
-        const clients = connection?.connectionSet ?? [];
-        return { name, lag: connection?.messageModel === 'BROADCASTING' ? undefined : lag, clients };
+        const clients = connection?.connectionSet.map(({ clientId }) => clientId) ?? [];
+        return { name, lag: connection?.messageModel === 'BROADCASTING' ? undefined : lagOf(queues), clients };
       } catch (error) {
         if (!isDenied(error)) throw error;
         return undefined;
@@ -42,7 +46,7 @@ export async function readTopicGroups(
   const groupOf = (name: string): TopicGroup => {
     const parts = items.flatMap((part) => (part?.name === name ? [part] : []));
     if (parts.length === 0) return { name, lag: undefined, online: undefined };
-    const clientIds = new Set(parts.flatMap(({ clients }) => clients.map(({ clientId }) => clientId)));
+    const clientIds = new Set(parts.flatMap(({ clients }) => clients));
     return {
       name,
       lag: sumOfKnown(parts.map(({ lag }) => lag)),

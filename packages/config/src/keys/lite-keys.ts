@@ -24,9 +24,9 @@ export const liteKeys = {
     doc: 'no lite topic expires within this time of its last message, or of the start',
   }),
   liteLagCountMetricsEnable: flag(false, { live: true, doc: 'exports the lag of lite groups' }),
-  liteLagLatencyMetricsEnable: flag(false, {
+  liteLagLatencyMetricsEnable: flag(true, {
     live: true,
-    doc: 'exports the age of the oldest unacked message of lite groups',
+    doc: 'exports the age of the oldest unacked message of lite groups; RocketMQ has false',
   }),
   liteLagLatencyTopK: int(50, { min: 1, live: true, doc: 'lite topics listed per group in lag reports' }),
   liteLagLatencyCollectEnable: flag(false, { ...liteLagOnDemand, doc: 'collects the age of unread lite messages' }),

@@ -14,7 +14,12 @@ const settings = {
   consumeMessageOrderly: v.boolean(),
   retryMaxTimes: v.pipe(count, v.maxValue(2 ** 31 - 1)),
 };
-const resetInput = v.strictObject({ group: name, topic: name, to: v.union([count, v.literal('end')]) });
+const resetInput = v.strictObject({
+  group: name,
+  topic: name,
+  liteTopic: v.optional(name),
+  to: v.union([count, v.literal('end')]),
+});
 
 type Placement = BrokerLocation & { readonly config: GroupConfig | undefined };
 
@@ -47,7 +52,9 @@ export const groupQueries = {
     },
   ),
 
-  groupSizes: endpoint(pageNames, ({ admin }, { names }) => admin.views.groupSizes(names)),
+  groupSizes: endpoint(pageNames, async ({ admin, groups }, { names }) =>
+    admin.views.groupSizes(names, (await groups.get()).items),
+  ),
 
   group: endpoint(v.strictObject({ name }), async (workspace, { name }) => {
     const [detail, config] = await Promise.all([workspace.group(name), workspace.groupConfig(name)]);
@@ -65,9 +72,9 @@ export const groupQueries = {
     return { ...detail, queues, queueCount, config, committedTps, findings };
   }),
 
-  resetPreview: endpoint(resetInput, async (workspace, { group, topic, to }) => {
+  resetPreview: endpoint(resetInput, async (workspace, { group, topic, liteTopic, to }) => {
     await mastersOfTopic(workspace, topic);
-    return { queues: await workspace.admin.offsets.previewReset(group, topic, to) };
+    return { queues: await workspace.admin.offsets.previewReset(group, topic, to, { liteTopic }) };
   }),
 };
 
@@ -112,8 +119,8 @@ export const groupActions = {
     }
   }),
 
-  resetOffsets: endpoint(resetInput, async (workspace, { group, topic, to }) => {
+  resetOffsets: endpoint(resetInput, async (workspace, { group, topic, liteTopic, to }) => {
     await mastersOfTopic(workspace, topic);
-    return { queues: await (await workspace.admin.offsets.planReset(group, topic, to)).apply() };
+    return { queues: await (await workspace.admin.offsets.planReset(group, topic, to, { liteTopic })).apply() };
   }),
 };

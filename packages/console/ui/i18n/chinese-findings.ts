@@ -150,6 +150,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     'Proxy 会把其中一份配置用于该主题的所有 Broker，并优先采用顺序消费的配置',
     '用 {$groupConfig} 查看；用 mqadmin updateSubGroup 为整个集群统一设置，然后重启它的 gRPC 消费者',
   ],
+  'lite-topic-waits': [
+    '{topic} 的轻量主题 {liteTopic} 已等待消费者组 {group} {seconds} 秒，该组共有 {lag} 条消息未确认',
+    '它已被挂起、处理函数较慢或反复失败，或没有消费者订阅它；轻量主题可能未经读取就过期',
+    '{$consumerProgress}；结束挂起：{$resumeLiteTopic}；跳过它的第一条消息（该消费者组不会再收到它）：{$skipLiteMessage}',
+  ],
   'group-stuck': [
     '消费者组 {group} 在线，但在 {queues} 中已有 {seconds} 秒没有进展（成员：{members}）',
     '堆积会增长；通常是处理函数挂起或在某条消息上反复失败，或消费者无法读取该队列',
@@ -413,7 +418,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '消费者无法从它获取消息',
     '{$resetPermission}',
   ],
-  'lite-unknown': ['轻量主题的堆积是否在推进', '它们可能多达数百万个', '控制台和指标会显示其堆积'],
+  'lite-unknown': ['Lite 消费者组 {group} 的堆积', '某个主节点仍在统计，或不报告其等待时间', '{$consumerProgress}'],
   'proxies-unknown': ['Proxy', '它们不向任何节点注册', '如有 Proxy，用 --proxyAddress 列出'],
   'consumers-unknown': ['{names} 中的消费者组', '没有主节点响应', '请先解决该问题'],
   'progress-unknown': ['消费者组 {group} 的堆积是否在推进', '观察时间还不够长', '用更长的 --grace-period 再次检查'],

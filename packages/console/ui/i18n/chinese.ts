@@ -582,7 +582,7 @@ export const chinese = {
   'Lower the read queues.': '再减少读队列。',
   'The topic is deleted from all brokers with its messages ({count}), its delayed messages ({delayed}), and any that remain in removed queues. This cannot be undone.':
     '将从所有 Broker 删除该主题，连同其消息（{count} 条）、延时消息（{delayed} 条）以及已移除队列中剩余的消息。此操作无法撤销。',
-  'The group reads the lite topics of {topic}.': '该组读取 {topic} 的轻量主题。',
+  'Lite topic (empty: all)': '轻量主题（留空表示全部）',
   'The members broadcast, and keep their own offsets.': '成员以广播模式消费，各自保存位点。',
   'The group has committed nothing yet, or it broadcasts.': '该组尚未提交位点，或以广播模式消费。',
   'up to {count}': '至多 {count}',

@@ -25,6 +25,17 @@ export function withEditedProperties(record: Buffer, edit: (properties: string) 
   return copy;
 }
 
+/** Copies a complete record with another topic, which must not be longer than 127 bytes. */
+export function withTopic(record: Buffer, topic: string): Buffer {
+  const header = new RecordHeader();
+  header.read(record, 0, record.length);
+  const name = Buffer.from(topic);
+  const copy = Buffer.concat([record.subarray(0, header.topicStart), name, record.subarray(header.topicEnd)]);
+  copy.writeInt32BE(copy.length, 0);
+  copy.writeUIntBE(name.length, header.bodyEnd, header.topicStart - header.bodyEnd);
+  return copy;
+}
+
 /**
  * Splits an inner batch (`queue.type=BatchCQ`) into one record per message, with consecutive queue offsets. Any other
  * record, and a malformed batch, is yielded unchanged.

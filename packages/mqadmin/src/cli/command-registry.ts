@@ -64,6 +64,9 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
       getLiteGroupInfo: 'show the lag and the consumers of a lite group',
       triggerLiteDispatch: 'look for undelivered messages of a lite group now',
     }),
+    ...from(() => require('../topics/resume-lite-topic'), {
+      resumeLiteTopic: 'end the suspension of a lite topic for a group',
+    }),
   ],
   'Consumers and producers': [
     ...from(() => require('../groups/progress'), {

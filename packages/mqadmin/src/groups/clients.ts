@@ -66,7 +66,9 @@ export const producerConnection = subcommand({
   async run({ admin }, { group }) {
     const producers = await admin.groups.producers(group);
     if (producers.length === 0) {
-      throw new ClientError('NOT_FOUND', `no member of the producer group ${group} is online`);
+      const skipped = admin.takeSkippedGroups().join(', ');
+      const where = skipped === '' ? '' : `, unless at ${skipped}: no master is registered`;
+      throw new ClientError('NOT_FOUND', `no member of the producer group ${group} is online${where}`);
     }
     return table(producers, clientColumns);
   },

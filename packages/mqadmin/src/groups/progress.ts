@@ -1,4 +1,4 @@
-import { ClientError } from '@batonmq/admin';
+import { ClientError, type GroupLag, type LiteBacklog } from '@batonmq/admin';
 import { isDenied, mergeCoverages } from '@batonmq/admin/internals';
 import { emptyWithoutBrokers } from '../cli/absence';
 import { text, trueOrFalse } from '../cli/flags';
@@ -6,7 +6,6 @@ import { silentControllers } from '../cli/silent-controllers';
 import { subcommand, type Context } from '../cli/subcommand';
 import { alignedLines, table, timeText, type View } from '../output/view';
 import { versionText } from '../output/version';
-import { refuseLiteGroup } from './lite-group';
 
 export const consumerProgress = subcommand({
   flags: {
@@ -26,7 +25,8 @@ async function oneGroup(
   withClients: boolean,
   cluster: string | undefined,
 ): Promise<View> {
-  const { queues, connection, ...total } = await admin.lag.of(group, { topic, cluster, withOwners: withClients });
+  const { queues, connection, lite, ...total } = await admin.lag.of(group, { topic, cluster, withOwners: withClients });
+  if (lite !== undefined) return liteGroup({ admin, printNote }, total, lite, cluster);
   const { missed, failed } = await missedGroups({ admin, printNote }, queues, cluster);
   if (queues.length === 0) {
     // A monitor must not read a missing topic, or a replica group that is down, as a lag of 0.
@@ -34,7 +34,6 @@ async function oneGroup(
     if (missed !== '') {
       throw new ClientError('REQUEST_FAILED', `the lag is unknown, because there is no master of ${missed}`);
     }
-    await refuseLiteGroup(admin, group);
     const reason =
       connection?.messageModel === 'BROADCASTING'
         ? 'broadcasts, and its members keep their own offsets'
@@ -69,6 +68,39 @@ async function oneGroup(
   };
 }
 
+/** Its messages in flight are not measured, so they are left out. */
+async function liteGroup(
+  context: Pick<Context, 'admin' | 'printNote'>,
+  { group, online, lag, consumeTps }: Pick<GroupLag, 'group' | 'online' | 'lag' | 'consumeTps'>,
+  { parent, largest }: LiteBacklog,
+  cluster: string | undefined,
+): Promise<View> {
+  const { queues } = await context.admin.topics.route(parent);
+  const { missed, failed } = await missedGroups(context, queues, cluster);
+  if (missed !== '') context.printNote(`warning: the lag may be higher, because there is no master of ${missed}`);
+  const { lines } = table(largest, {
+    '#Topic': () => parent,
+    '#Broker Name': (row) => row.brokerName,
+    '#Lite Topic': (row) => row.liteTopic,
+    '#Consumer Offset': (row) => row.offset,
+    '#Diff': (row) => row.lag,
+    '#Waiting': ({ lagMs }) => (lagMs === undefined ? undefined : `${Math.round(lagMs / 1000)} s`),
+  });
+  const unlisted = lag - largest.reduce((sum, row) => sum + row.lag, 0);
+  return {
+    failed,
+    json: { group, online, lag, consumeTps, queues: [], parent, liteTopics: largest },
+    lines: [
+      ...lines,
+      ...(unlisted > 0 ? [`and ${unlisted} in other lite topics`] : []),
+      '',
+      `Consumers: ${online}`,
+      `Consume TPS: ${consumeTps.toFixed(2)}`,
+      `Consume Diff Total: ${lag}`,
+    ],
+  };
+}
+
 /**
  * Names the replica groups that were not asked, in the clusters of these queues, or in all if there is no queue.
  * A user who has rights only on a group and its topics cannot know them.
@@ -87,10 +119,17 @@ async function missedGroups(
     .filter(([name]) => cluster === undefined || name === cluster)
     .filter(([, brokerNames]) => queues.length === 0 || queues.some(({ brokerName }) => brokerNames.has(brokerName)));
   const coverages = await Promise.all(concerned.map(([name]) => admin.coverageOf(name)));
-  const { missed, inventory } = mergeCoverages(coverages);
+  const { missed: stopped, inventory } = mergeCoverages(coverages);
+  // A failover can begin and end while the command runs.
+  const skipped = [...admin.takeSkippedGroups()].filter((name) => concerned.some(([, names]) => names.has(name)));
+  const missed = [...new Set([...stopped, ...skipped])];
   if (inventory.kind === 'failed') printNote(silentControllers(inventory.problem));
   return { missed: missed.join(', '), failed: inventory.kind === 'failed' };
 }
+
+/** Lite consumers do not tell theirs. */
+const newestVersionOf = (connection: GroupLag['connection']): string | undefined =>
+  connection && versionText(connection.connectionSet.reduce((newest, { version }) => Math.max(newest, version), 0));
 
 async function allGroups(context: Context, cluster: string | undefined): Promise<View> {
   const used = await emptyWithoutBrokers(context, cluster, context.admin.lag.all(cluster));
@@ -98,13 +137,11 @@ async function allGroups(context: Context, cluster: string | undefined): Promise
   if (missed !== '') context.printNote(`warning: the lags may be higher, because there is no master of ${missed}`);
   const lines = alignedLines(
     ['#Group', '#Count', '#Version', '#Type', '#Model', '#TPS', '#Diff Total'],
-    used.map(({ group, online, connection, consumeTps, lag }) => [
+    used.map(({ group, online, connection, consumeTps, lag, lite }) => [
       group,
       online,
-      connection && online > 0
-        ? versionText(connection.connectionSet.reduce((newest, { version }) => Math.max(newest, version), 0))
-        : 'OFFLINE',
-      connection?.consumeType,
+      online > 0 ? newestVersionOf(connection) : 'OFFLINE',
+      lite === undefined ? connection?.consumeType : 'LITE',
       connection?.messageModel,
       Math.round(consumeTps),
       lag,

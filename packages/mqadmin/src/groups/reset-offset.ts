@@ -15,6 +15,7 @@ const force = trueOrFalse(
   '-f, --force <true|false>',
   'ignored (RocketMQ compatibility): offsets move forward and back',
 );
+const liteTopic = text('-l, --liteTopic <name>', 'for a lite group: only this lite topic');
 const cluster = text('-c, --cluster <name>', 'only the brokers of this cluster');
 
 const clustersOfTopic = ({ admin }: Context, { topic }: { topic: string }) => admin.topics.clustersOf(topic);
@@ -26,6 +27,22 @@ const offsetTable = (moved: readonly (MessageQueue & { offset: number })[]): Vie
     '#offset': ({ offset }) => offset,
   });
 
+const liteTable = ({ queues }: MovePlan<unknown>): View =>
+  table(
+    queues.map(({ brokerName, liteTopicCount, replayed, skipped }) => ({
+      brokerName,
+      liteTopicCount,
+      replayed,
+      skipped,
+    })),
+    {
+      '#brokerName': ({ brokerName }) => brokerName,
+      '#liteTopics': ({ liteTopicCount }) => liteTopicCount,
+      '#replayed': ({ replayed }) => replayed,
+      '#skipped': ({ skipped }) => skipped,
+    },
+  );
+
 const TIMESTAMP = '-s, --timestamp <time>';
 const TIMESTAMP_FORMS = `${TIME_FORMS}; 0: the beginning; -1: the end`;
 
@@ -35,10 +52,18 @@ function targetText(to: ResetTarget): string {
   return to === 0 ? 'the beginning' : timeText(to);
 }
 
-function planText(group: string, topic: string, to: ResetTarget, plan: MovePlan<unknown>): string {
-  const [first] = plan.queues;
-  const isOne = first !== undefined && plan.queueCount === 1;
-  const queues = isOne ? `queue ${first.queueId} at ${first.brokerName}` : counted(plan.queueCount, 'queue');
+function scopeText({ queues }: MovePlan<unknown>, name: string | undefined): string {
+  if (name !== undefined) return `lite topic ${name}`;
+  const liteTopics = queues.reduce((sum, { liteTopicCount = 0 }) => sum + liteTopicCount, 0);
+  if (liteTopics > 0) return counted(liteTopics, 'lite topic');
+  const [first] = queues;
+  return first !== undefined && queues.length === 1
+    ? `queue ${first.queueId} at ${first.brokerName}`
+    : counted(queues.length, 'queue');
+}
+
+function planText(group: string, topic: string, to: ResetTarget, plan: MovePlan<unknown>, name?: string): string {
+  const queues = scopeText(plan, name);
   const more = plan.refetched > 0 ? `, and may repeat up to ${plan.refetched} that consumers have already fetched` : '';
   // The group's filter may reject any of them.
   const upTo = (count: number): string => (count > 0 ? 'up to ' : '');
@@ -55,8 +80,9 @@ async function reset(
   to: ResetTarget,
 ): Promise<View> {
   const plan = await admin.offsets.planReset(group, topic, to, selector);
-  await confirmAction(planText(group, topic, to, plan));
+  await confirmAction(planText(group, topic, to, plan, selector.liteTopic));
   const moved = await plan.apply();
+  if (plan.queues.some(({ liteTopicCount }) => liteTopicCount !== undefined)) return liteTable(plan);
   if (selector.queueId === undefined) return offsetTable(moved);
   return {
     ...offsetTable(moved),
@@ -81,13 +107,14 @@ export const resetOffsetByTime = clusterChange({
     cplus: flag('--cplus', 'ignored (RocketMQ compatibility): works for all client languages'),
     broker: text('-b, --broker <address>', 'only this broker: its address, or its name'),
     queueId: integer('-q, --queue <id>', 'with -b: only this queue'),
-    offset: integer('-o, --offset <offset>', 'with -q: the next offset to consume; -s is then ignored'),
+    offset: integer('-o, --offset <offset>', 'with -q or -l: the next offset to consume; -s is then ignored'),
+    liteTopic,
     cluster,
   },
   defaultClusters: clustersOfTopic,
-  checkOptions({ timestamp, broker, queueId, offset }) {
-    if (offset !== undefined && queueId === undefined) {
-      throw new ClientError('BAD_OPTION', '-o, --offset needs -q, --queue and -b, --broker', {
+  checkOptions({ timestamp, broker, queueId, offset, liteTopic }) {
+    if (offset !== undefined && (queueId ?? liteTopic) === undefined) {
+      throw new ClientError('BAD_OPTION', '-o, --offset needs -q, --queue and -b, --broker, or -l, --liteTopic', {
         hint: 'each queue has its own offsets, which consumerProgress lists',
       });
     }
@@ -96,18 +123,18 @@ export const resetOffsetByTime = clusterChange({
     }
     targetOf(timestamp, offset);
   },
-  async run(context, { group, topic, timestamp, broker, queueId, offset, cluster: name }) {
+  async run(context, { group, topic, timestamp, broker, queueId, offset, liteTopic, cluster: name }) {
     const where = broker !== undefined && isBrokerName(broker) ? { brokerName: broker } : { address: broker };
-    return reset(context, { ...where, cluster: name, queueId }, group, topic, targetOf(timestamp, offset));
+    return reset(context, { ...where, cluster: name, queueId, liteTopic }, group, topic, targetOf(timestamp, offset));
   },
 });
 
 export const skipAccumulatedMessage = clusterChange({
   destructive: true,
-  flags: { ...groupAndTopic, force, cluster },
+  flags: { ...groupAndTopic, force, liteTopic, cluster },
   defaultClusters: clustersOfTopic,
-  async run(context, { group, topic, cluster: name }) {
-    return reset(context, { cluster: name }, group, topic, 'end');
+  async run(context, { group, topic, liteTopic, cluster: name }) {
+    return reset(context, { cluster: name, liteTopic }, group, topic, 'end');
   },
 });
 

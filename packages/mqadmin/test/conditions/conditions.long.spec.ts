@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { REMEDY_COMMANDS, commandLine, locatedCommand } from '@batonmq/admin/internals';
 import { allEntries } from '../../src/cli/command-registry';
 import { QUERIES } from '../../src/cli/queries';
-import { ROWS, type Row } from './rows';
+import { LITE_ROWS, ROWS, type Row } from './rows';
 import { GROUP_KINDS, Scene, type GroupKind } from './scene';
 
 jest.mock('@batonmq/host', () => ({ ...jest.requireActual<object>('@batonmq/host'), nodeHost: () => Scene.operator }));
@@ -31,6 +31,10 @@ const REMEDY_REFUSALS: Readonly<Record<string, RegExp>> = {
   $giveUpTopic: /orders has readers/,
 };
 
+const ALL_ROWS = [...ROWS, ...LITE_ROWS];
+/** The commands about members and their offsets by queue. All others must work for a lite group. */
+const NOT_FOR_LITE = ['consumerConnection', 'consumerStatus', 'consumer', 'getConsumerStatus', 'cloneGroupOffset'];
+
 let scene: Scene;
 
 function inNewScene(prepare?: () => Promise<unknown>): void {
@@ -57,6 +61,9 @@ function isComplete({ shows, refusal }: Row, { code, text }: Result, group?: Gro
 const namesGroupB = ({ text }: Result): boolean =>
   text.includes('broker-b') || scene.groupB.some(({ address }) => text.includes(address));
 
+const wordsOf = (line: string): string[] =>
+  (line.match(/'[^']*'|\S+/g) ?? []).slice(1).map((word) => word.replaceAll("'", ''));
+
 /** Shows the result if the verdict is false. */
 const check = (result: Result, verdict: boolean): void => expect(verdict || result).toBe(true);
 
@@ -68,7 +75,7 @@ it('has one row for each command', () => {
 
 describe('under a read quota', () => {
   inNewScene(() => scene.must('updateQuota -c DefaultCluster -u admin --readBytes 2000'));
-  it.each(ROWS)('$line is complete', async (row) => {
+  it.each(ALL_ROWS)('$line is complete', async (row) => {
     const result = await scene.run(row.line);
     check(result, isComplete(row, result));
   });
@@ -79,7 +86,7 @@ describe('with a replica group down', () => {
     for (const node of scene.groupB) node.kill();
     await scene.cluster.world.run(30_000);
   });
-  it.each(ROWS)('$line does not need that group, or names it', async (row) => {
+  it.each(ALL_ROWS)('$line does not need that group, or names it', async (row) => {
     const result = await scene.run(row.line);
     const isToldApart = namesGroupB(result) && (result.code !== 0 || row.marksGaps === true);
     check(result, row.spans ? isToldApart : isComplete(row, result) || isToldApart);
@@ -89,10 +96,13 @@ describe('with a replica group down', () => {
 describe('with a failover midway', () => {
   inNewScene();
   // A command that needs one group makes few requests, so the failover must come early.
-  const rows = ROWS.map((row, index) => ({ ...row, afterMs: row.spans ? 1 + (index % 8) : 1 }));
+  const rows = ALL_ROWS.map((row, index) => ({ ...row, afterMs: row.spans ? 1 + (index % 8) : 1 }));
   it.each(rows)('$line is complete, or names the replica group', async (row) => {
     const master = row.spans ? scene.masterOfB! : scene.cluster.master!;
-    const { isHit, ...result } = await scene.runWith(row.line, row.afterMs, () => master.kill());
+    const runUntil = (afterMs: number) => scene.runWith(row.line, afterMs, () => master.kill());
+    const first = await runUntil(row.afterMs);
+    // A short query may have ended by then.
+    const { isHit, ...result } = master.machine.running && QUERIES.has(nameOf(row)) ? await runUntil(1) : first;
     const isDone = isComplete(row, result);
     if (!master.machine.running) await scene.recover();
     // Later rows need its effect.
@@ -107,7 +117,7 @@ describe('with a failover midway', () => {
 
 describe('without a permission', () => {
   inNewScene();
-  it.each(ROWS)('$line is complete, or names the denial', async (row) => {
+  it.each(ALL_ROWS)('$line is complete, or names the denial', async (row) => {
     const result = await scene.run(row.line, 'nobody');
     const isDone = isComplete(row, result);
     // Later rows need its effect.
@@ -140,7 +150,11 @@ describe('for each kind of consumer group', () => {
   );
   it.each(rows)('$line is complete for a $group group, or names its kind', async (row) => {
     const result = await scene.run(scene.fill(row.line, row.group));
-    check(result, isComplete(row, result, row.group) || KIND_NAMES[row.group]?.test(result.text) === true);
+    const mayRefuse = row.group !== 'lite' || NOT_FOR_LITE.includes(nameOf(row));
+    check(
+      result,
+      isComplete(row, result, row.group) || (mayRefuse && KIND_NAMES[row.group]?.test(result.text) === true),
+    );
   });
 
   const deadLetterLines = [
@@ -158,18 +172,16 @@ describe('for each kind of consumer group', () => {
 });
 
 describe('a printed command, without NAMESRV_ADDR', () => {
-  const wordsOf = (line: string): string[] =>
-    (line.match(/'[^']*'|\S+/g) ?? []).slice(1).map((word) => word.replaceAll("'", ''));
   inNewScene();
 
   it('of doctor works', async () => {
     const { text } = await scene.run('doctor --grace-period 0');
-    const [line = ''] = /mqadmin listDeadLetters .*?-n '[^']*'/.exec(text) ?? [];
+    const [line = ''] = /mqadmin listDeadLetters -g pull .*?-n '[^']*'/.exec(text) ?? [];
     expect(await scene.type(wordsOf(line))).toEqual({ code: 0, text: expect.stringContaining('bad of broker-b') });
   });
 
   it('of an error works', async () => {
-    const { text } = await scene.run('consumerProgress -g lite');
+    const { text } = await scene.run('consumerConnection -g lite');
     const [line = ''] = /mqadmin getLiteGroupInfo [^)]*/.exec(text) ?? [];
     expect(await scene.type(wordsOf(line))).toMatchObject({ code: 0 });
   });
@@ -185,8 +197,9 @@ describe('a printed command, without NAMESRV_ADDR', () => {
         name: 'broker-b',
         brokerName: 'broker-b',
         address: scene.fill('{b}'),
-        group: 'pop',
-        topic: 'orders',
+        group: remedy.includes('Lite') ? 'tenants' : 'pop',
+        topic: remedy.includes('Lite') ? 'chats' : 'orders',
+        liteTopic: scene.fill('{suspended}'),
         queueId: '0',
         workWord: 'open-transactions',
       };
@@ -198,6 +211,52 @@ describe('a printed command, without NAMESRV_ADDR', () => {
       check(result, refusal === undefined ? result.code === 0 : result.code !== 0 && refusal.test(result.text));
     },
   );
+});
+
+describe('a lite group', () => {
+  inNewScene(() => scene.cluster.world.run(60_000));
+  const progress = async (group: string): Promise<unknown> =>
+    JSON.parse(await scene.must(`consumerProgress -g ${group} --json`));
+  /** Runs a command that doctor prints. @returns the lite topics that `tenants` then gets */
+  async function follow(printed: RegExp): Promise<string[]> {
+    const [line = ''] = printed.exec(await scene.must('doctor --grace-period 0')) ?? [];
+    const before = scene.tenantCalls.length;
+    expect(await scene.type(wordsOf(line))).toMatchObject({ code: 0 });
+    await scene.cluster.world.run(3000);
+    return scene.tenantCalls.slice(before);
+  }
+
+  it('has its lag and its consumer, also in the list of all groups', async () => {
+    const expected = { group: 'tenants', lag: 2, online: 1 };
+    expect(await progress('tenants')).toMatchObject(expected);
+    expect(JSON.parse(await scene.must('consumerProgress --json'))).toContainEqual(expect.objectContaining(expected));
+    expect(await scene.must('doctor --grace-period 0')).toMatch(/for the group tenants, which has 2 unacknowledged/);
+  });
+
+  it("gets its dead letter by doctor's command", async () => {
+    expect(await follow(/mqadmin redriveDeadLetters -g tenants .*?-n '[^']*'/)).toEqual([scene.fill('{lite}')]);
+    expect(await progress('tenants')).toMatchObject({ lag: 2 });
+  });
+
+  it("is resumed, and skips a message, by doctor's commands", async () => {
+    expect(await follow(/mqadmin resumeLiteTopic -g tenants .*?-n '[^']*'/)).toHaveLength(1);
+    expect(await progress('tenants')).toMatchObject({ lag: 1 });
+    expect(await follow(/mqadmin resetOffsetByTime -g tenants .*?-n '[^']*'/)).toEqual([]);
+    expect(await progress('tenants')).toMatchObject({ lag: 0 });
+  });
+
+  it.each([
+    ['resumeLiteTopic -g tenants -t chats -l nosuch', 3, /no lite topic nosuch/],
+    ['resetOffsetByTime -g tenants -t chats -l nosuch -s 0', 3, /no lite topic nosuch/],
+    ['resetOffsetByTime -g tenants -t chats -l {suspended} -o 9', 1, /offsets 0 to 1, not 9/],
+    ['resetOffsetByTime -g tenants -t chats -b broker-a -q 0 -o 0', 2, /name a lite topic/],
+    ['resetOffsetByTime -g tenants -t orders -s 0', 1, /bound to the topic chats/],
+    ['resetOffsetByTime -g tenants -t chats -s 0 --dry-run', 0, /8 lite topics.*replays up to 9/],
+    ['skipAccumulatedMessage -g pull -t orders -l a', 2, /needs a lite group/],
+  ])('%s exits with %i', async (line, code, text) => {
+    expect(await scene.run(line)).toEqual({ code, text: expect.stringMatching(text) });
+    expect(await progress('tenants')).toMatchObject({ lag: 0 });
+  });
 });
 
 describe('the state of a message', () => {

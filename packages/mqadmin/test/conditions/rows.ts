@@ -146,4 +146,14 @@ export const ROWS: readonly Row[] = [
   refused(`cleanBrokerMetadata ${C} -bn broker-a`, /alive/),
   one('switchMasters --spread --dry-run'),
   one(`electMaster ${C} -bn broker-a -b {masterId}`, 'already master'),
+  all('resumeLiteTopic -g lite -t chats -l {lite}', 'broker-b'),
+];
+
+/** Further uses, for the wildcard group `tenants`. It has a dead letter, and a suspended lite topic in each group. */
+export const LITE_ROWS: readonly Row[] = [
+  marking('consumerProgress -g tenants', ...NAMES, 'Diff Total: 2'),
+  marking('consumerProgress', 'tenants', 'LITE'),
+  all('skipAccumulatedMessage -g tenants -t chats -l {suspended}', 'broker-b'),
+  all('resetOffsetByTime -g tenants -t chats -l {suspended} -s 0', 'broker-b'),
+  all('redriveDeadLetters -g tenants', '0 remain'),
 ];

@@ -1,6 +1,15 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { Consumer, LiteConsumer, NonRetryableError, Producer, SimpleConsumer, type Delivery } from '@batonmq/client';
+import {
+  Consumer,
+  LiteConsumer,
+  NonRetryableError,
+  Producer,
+  SimpleConsumer,
+  SuspendError,
+  type Delivery,
+  type LiteDelivery,
+} from '@batonmq/client';
 import type { Host } from '@batonmq/host';
 import { SimulatedCluster } from '@batonmq/testing';
 import { mqadmin } from '../command-line';
@@ -15,6 +24,7 @@ const ACCESS_CONTROL = {
   initAuthenticationUser: '{"username":"admin","password":"secret"}',
   innerClientAuthenticationCredentials: '{"accessKey":"cluster","secretKey":"secret"}',
 };
+const YEAR_MS = 365 * 86_400_000;
 const LIMIT_MS = 900_000;
 /** With these between the first and the last, a queue takes several pulls. */
 const FILLERS = 70;
@@ -26,6 +36,8 @@ export class Scene {
 
   readonly cluster: SimulatedCluster;
   readonly groupB: ReturnType<SimulatedCluster['addReplicaGroup']>;
+  /** The lite topics of the messages that the wildcard group `tenants` has got. */
+  readonly tenantCalls: string[] = [];
   private readonly directory = mkdtempSync(`${tmpdir()}/batonmq-conditions-`);
   private readonly names: Record<string, string> = { directory: this.directory };
   private isCommandRunning = false;
@@ -58,6 +70,7 @@ export class Scene {
       'updateTopic -b {b} -t only-b -r 1 -w 1',
       'updateTopic -c DefaultCluster -t chats -r 1 -w 1 -a +message.type=LITE',
       'updateSubGroup -c DefaultCluster -g lite --attributes +lite.bind.topic=chats',
+      'updateSubGroup -c DefaultCluster -g tenants --attributes +lite.bind.topic=chats,+lite.sub.wildcard=true',
       ...['pull', 'pop', 'broadcasting'].map((group) => `updateSubGroup -c DefaultCluster -g ${group}`),
       'createUser -c DefaultCluster -u nobody -p secret',
     ]) {
@@ -175,7 +188,9 @@ export class Scene {
     }
     for (const liteTopic of 'abcdefgh') {
       const { brokerName } = await producer.send({ topic: 'chats', liteTopic, body: 'hello' });
-      if (brokerName === 'broker-b') this.names['lite'] = liteTopic;
+      if (brokerName === 'broker-a') this.names['liteOfA'] = liteTopic;
+      else if (this.names['suspended'] === undefined) this.names['suspended'] = liteTopic;
+      else this.names['lite'] = liteTopic;
     }
 
     const failBad = ({ keys }: Delivery): void => {
@@ -184,11 +199,20 @@ export class Scene {
     const pull = new Consumer(groupOf('pull'), failBad).on('error', () => {});
     const broadcasting = new Consumer({ ...groupOf('broadcasting'), broadcast: true }, () => {}).on('error', () => {});
     const pop = new SimpleConsumer(groupOf('pop')).on('error', () => {});
-    const lite = new LiteConsumer({ ...this.optionsOf('lite'), group: 'lite', topic: 'chats' }, () => {}).on(
-      'error',
-      () => {},
-    );
-    await Promise.all([pull.start(), broadcasting.start(), lite.subscribe(this.names['lite']!)]);
+    const suspend = (): never => {
+      throw new SuspendError(YEAR_MS);
+    };
+    const failFirst = ({ liteTopic }: LiteDelivery): void => {
+      const isFirst = !this.tenantCalls.includes(liteTopic);
+      this.tenantCalls.push(liteTopic);
+      if (isFirst && liteTopic === this.names['lite']) throw new NonRetryableError('declined');
+      if (isFirst && [this.names['liteOfA'], this.names['suspended']].includes(liteTopic)) suspend();
+    };
+    const liteOf = (group: string) => ({ ...this.optionsOf(group), group, topic: 'chats' });
+    const lite = new LiteConsumer(liteOf('lite'), suspend).on('error', () => {});
+    const tenants = new LiteConsumer(liteOf('tenants'), failFirst).on('error', () => {});
+    await Promise.all([pull.start(), broadcasting.start(), tenants.start()]);
+    for (const name of ['lite', 'liteOfA']) await lite.subscribe(this.names[name]!);
     for (let count = 0; count < 2 * (FILLERS + 3);) {
       const messages = await pop.receive();
       count += messages.length;

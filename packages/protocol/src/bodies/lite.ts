@@ -80,7 +80,13 @@ export const liteClientInfo = object({
   liteTopicSet: list(string),
 });
 
-const liteLag = object({ liteTopic: string, lagCount: count, earliestUnconsumedTimestamp: count });
+const liteLag = object({
+  liteTopic: string,
+  lagCount: count,
+  earliestUnconsumedTimestamp: count,
+  /** BatonMQ extension: the first unacknowledged offset. */
+  batonOffset: maybe(integer),
+});
 
 export const liteGroupInfo = object({
   group: or(string, ''),
@@ -92,8 +98,20 @@ export const liteGroupInfo = object({
   lagCountTopK: list(liteLag),
   lagTimestampTopK: list(liteLag),
   liteTopicOffsetWrapper: maybe(object({ brokerOffset: count, consumerOffset: count, lastTimestamp: count })),
-  /** BatonMQ extension: when the lag was measured, in epoch ms; 0 while the first measurement is running. */
+  /** BatonMQ extension: when the lag was measured, in epoch ms; 0 while there is no recent measurement. */
   batonMeasuredAt: maybe(integer),
   /** BatonMQ extension: the ids of up to 1000 connected consumers. */
   batonClients: list(string),
+});
+
+/** The result of RESET_LITE_TOPICS. Offsets and messages are summed over the lite topics that it has found. */
+export const liteReset = object({
+  liteTopicCount: count,
+  brokerOffset: count,
+  consumerOffset: count,
+  resetOffset: count,
+  replayed: count,
+  skipped: count,
+  /** The longest time for which one of them still waits for a handler or a retry. */
+  blockedMs: count,
 });

@@ -29,8 +29,8 @@ const redrivenLetter = object({ queueOffset, popTopic: v.optional(string) });
 
 /**
  * BatonMQ extension: copies dead letters to the retries of their group, in the order of `letters`. A letter with a
- * `popTopic` returns to the group's pops of that topic, and any other to its push consumers. The response is as that of
- * {@link RequeueDeadLetters}.
+ * `popTopic` returns to the group's pops of that topic, and any other to its push consumers. That of a lite group
+ * returns to its lite topic. The response is as that of {@link RequeueDeadLetters}.
  */
 export const RedriveDeadLetters = defineRequest({
   code: RequestCode.REDRIVE_DEAD_LETTERS,

@@ -1,10 +1,11 @@
 import { RequestCode, flag, int32, int64, optional, orElse, text } from '@batonmq/remoting';
-import { sentAs } from '@batonmq/remoting/internals';
+import { sentAs, timeBound } from '@batonmq/remoting/internals';
 import { bytesBody, jsonBody } from '../bodies/codecs';
 import {
   brokerLiteInfo,
   liteClientInfo,
   liteGroupInfo,
+  liteReset,
   liteSubscriptionChange,
   liteTopicInfo,
   parentTopicInfo,
@@ -122,4 +123,30 @@ export const TriggerLiteDispatch = defineRequest({
   servedBy: 'master',
   retry: 'idempotent',
   permissions: [onGroup('group', 'Update')],
+});
+
+/**
+ * BatonMQ extension: moves a lite group to a time or an offset, which also ends its batches in flight. Without either,
+ * it only ends suspensions.
+ */
+export const ResetLiteTopics = defineRequest({
+  code: RequestCode.RESET_LITE_TOPICS,
+  kind: 'change',
+  header: {
+    /** The parent topic. */
+    topic: text(),
+    group: text(),
+    /** Default: all that the group's lag covers. */
+    liteTopic: optional(text()),
+    /** A store time in epoch ms; -1 for the end. */
+    timestamp: optional(timeBound()),
+    offset: optional(timeBound()),
+    /** Changes nothing. */
+    isPreview: flag(false),
+  },
+  response: { body: jsonBody(liteReset) },
+  servedBy: 'master',
+  retry: 'never',
+  permissions: [onTopic('topic', 'Update'), onGroup('group', 'Update')],
+  audit: (details) => ({ details }),
 });

@@ -6,6 +6,7 @@ import { joinCauses } from '../causes';
 import { bySeverity, finding, type Check, type Finding } from '../finding';
 import { shortList } from '../short-list';
 import type { GroupSnapshot } from '../snapshot';
+import { liteBacklogGaps, liteBacklogWarnings } from './lite-groups';
 import { readersOf } from './queue-readers';
 
 /** The interval at which Java consumers commit their offsets. */
@@ -28,10 +29,13 @@ export const groupProblemsOf = (one: GroupSnapshot): Finding[] =>
  * offline between its runs, so these are only warnings.
  */
 export const groupWarningsOf = (one: GroupSnapshot): Finding[] =>
-  joinCauses([disabled, abandoned, differingSubscriptions, stalled].flatMap((check) => check(one)));
+  joinCauses(
+    [disabled, abandoned, differingSubscriptions, stalled, liteBacklogWarnings].flatMap((check) => check(one)),
+  );
 
 /** A group that has neither members nor a backlog is not reported, even if it is disabled. */
-const isInUse = ({ connection, queues }: GroupSnapshot): boolean => connection !== undefined || lagOf(queues) > 0;
+const isInUse = ({ connection, queues, lite }: GroupSnapshot): boolean =>
+  connection !== undefined || lagOf(queues) > 0 || (lite?.lag ?? 0) > 0;
 
 export const groupProblems: Check = ({ groups }) => groups.filter(isInUse).flatMap(groupProblemsOf);
 
@@ -71,7 +75,7 @@ export function stalledQueues(one: GroupSnapshot): QueueProgress[] {
 /** What is not known about a group yet. */
 export function consumerGaps(one: GroupSnapshot): Finding[] {
   const { group, connection, members = [] } = one;
-  const found: Finding[] = [];
+  const found = liteBacklogGaps(one);
   // RocketMQ's brokers do not report waits, so one reading says nothing about their queues.
   const isUndecided = waitingQueues(one).some(
     ({ waitedMs, usualWaitMs = 0 }) => waitedMs === undefined || waitedMs > usualWaitMs + COMMIT_INTERVAL_MS,

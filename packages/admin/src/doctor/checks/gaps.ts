@@ -19,10 +19,6 @@ export const gaps: Check = ({ brokers, brokerNames, clusters, proxies, groups })
   if (withoutHa.length > 0) {
     found.push(finding('replication-unknown', 'replication', { addresses: shortList(withoutHa) }));
   }
-  const hasLiteTopics = responding.some(({ topics }) =>
-    topics?.some(({ attributes }) => attributes?.['message.type'] === 'LITE'),
-  );
-  if (hasLiteTopics) found.push(finding('lite-unknown', 'lite topics', {}));
   if (clusters === undefined) found.push(finding('inventory-unknown', 'inventory', {}));
   if (proxies.length === 0) found.push(finding('proxies-unknown', 'proxies', {}));
   return found;

@@ -45,6 +45,14 @@ export const CONSUMER_KINDS = {
     remedy:
       '{$consumerStatus}; the message: {$showMessage}; to skip it, so that the group never gets it: {$skipMessage}; if the next message stalls too, restart the member before you skip more',
   },
+  'lite-topic-waits': {
+    severity: 'major',
+    section: 'growing-lag',
+    what: 'the lite topic {liteTopic} of {topic} has waited {seconds} s for the group {group}, which has {lag} unacknowledged {lag|message|messages} in all',
+    why: 'it is suspended, its handler is slow or keeps failing, or no consumer subscribes to it; lite topics can expire unread',
+    remedy:
+      '{$consumerProgress}; to end a suspension: {$resumeLiteTopic}; to skip its first message, so that the group never gets it: {$skipLiteMessage}',
+  },
   'dead-letters': {
     severity: 'minor',
     section: 'growing-lag',

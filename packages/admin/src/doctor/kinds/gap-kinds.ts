@@ -31,9 +31,9 @@ export const GAP_KINDS = {
   'lite-unknown': {
     severity: 'minor',
     section: 'what-was-not-checked',
-    what: 'whether the backlogs of lite topics move',
-    why: 'there can be millions of them',
-    remedy: 'the console and the metrics show their lag',
+    what: 'the backlog of the lite group {group}',
+    why: 'a master is still measuring it, or does not tell its age',
+    remedy: '{$consumerProgress}',
   },
   'proxies-unknown': {
     severity: 'minor',

@@ -19,6 +19,8 @@ interface LiteLag {
   readonly liteTopic: string;
   readonly lagCount: number;
   readonly earliestUnconsumedTimestamp: number;
+  /** The first unacknowledged offset. */
+  readonly batonOffset: number;
 }
 
 export interface GroupLag {
@@ -29,6 +31,8 @@ export interface GroupLag {
   readonly lagTimestampTopK: readonly LiteLag[];
   /** Epoch ms; 0 if there is no measurement yet. */
   readonly measuredAt: number;
+  /** Whether it is from before a time in which nobody has asked. A new measurement is running. */
+  readonly isOutdated?: boolean;
 }
 
 const UNMEASURED: GroupLag = {
@@ -129,6 +133,7 @@ export class LagMeter {
     const { clock, log } = this.core.host;
     const entry = this.latest.getOrInsert(group.name, { lag: UNMEASURED, dueMs: 0 });
     if (clock.monotonicMs() < entry.dueMs) return entry.lag;
+    if (clock.monotonicMs() > entry.dueMs + REFRESH_MS) entry.lag = { ...entry.lag, isOutdated: true };
     entry.dueMs = Infinity;
     void this.scheduler
       .run(this.measure(group, true), () => !this.state.isClosed && this.latest.get(group.name) === entry)
@@ -148,7 +153,8 @@ export class LagMeter {
     const liteTopic = queue.slice(liteQueueName(group.parent, '').length);
     const { count = 0, from = 0 } = lagOf(this.state, group, liteTopic) ?? {};
     if (count <= 0) return undefined;
-    return { liteTopic, lagCount: count, earliestUnconsumedTimestamp: this.core.queues.latestTimeAt(queue, 0, from) };
+    const earliestUnconsumedTimestamp = this.core.queues.latestTimeAt(queue, 0, from);
+    return { liteTopic, lagCount: count, earliestUnconsumedTimestamp, batonOffset: from };
   }
 
   private *measure(group: BoundGroup, isInBackground: boolean): WaitingSteps<GroupLag> {

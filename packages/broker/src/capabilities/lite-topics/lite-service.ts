@@ -35,6 +35,8 @@ export type Core = Pick<
   | 'budgets'
   | 'remoting'
   | 'acks'
+  | 'role'
+  | 'internalProducer'
   | 'traffic'
   | 'consumeHooks'
   | 'requests'
@@ -53,7 +55,7 @@ export class LiteService implements LifecycleHooks {
   readonly expiry: Expiry;
   /** Undefined unless this broker is master. */
   leadership: Leadership | undefined;
-  private readonly deletions: DeletionLog;
+  readonly deletions: DeletionLog;
   private sweeping: MasterState | undefined;
   private startedMs = 0;
 

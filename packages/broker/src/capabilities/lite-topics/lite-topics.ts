@@ -13,15 +13,20 @@ import { AckRequests } from './requests/ack-requests';
 import { adminRequests, routeAdminRequests } from './requests/admin-requests';
 import { PopRequests } from './requests/pop-requests';
 import { ReadRequests } from './requests/read-requests';
+import { RedriveRequests } from './requests/redrive-requests';
+import { ResetRequests } from './requests/reset-requests';
 import { SubscriptionRequests } from './requests/subscription-requests';
 import { keys } from './settings';
 import { invalid } from './topics/catalog';
 
 const { AckMessage, ChangeMessageInvisibleTime, Notification, PopMessage, PullMessage, SearchOffsetByTimestamp } =
   Requests;
-const { CloneGroupOffset, InvokeBrokerToResetOffset, UpdateConsumerOffset } = Requests;
+const { CloneGroupOffset, InvokeBrokerToResetOffset, RedriveDeadLetters, UpdateConsumerOffset } = Requests;
 
-const declaration = { keys, requests: [Requests.PopLiteMessage, Requests.LiteSubscriptionCtl, ...adminRequests] };
+const declaration = {
+  keys,
+  requests: [Requests.PopLiteMessage, Requests.LiteSubscriptionCtl, Requests.ResetLiteTopics, ...adminRequests],
+};
 
 /**
  * Adds lite topics (news-5.5.md 1): ordered channels under a parent topic, created by their first message and deleted
@@ -36,6 +41,7 @@ export const liteTopics = standardCapability(declaration, (core: Core, settings)
   const reads = new ReadRequests(service);
   core.requests.handle(Requests.PopLiteMessage, pops.pop);
   core.requests.handle(Requests.LiteSubscriptionCtl, new SubscriptionRequests(service).handle);
+  core.requests.handle(Requests.ResetLiteTopics, new ResetRequests(service).reset);
   routeAdminRequests(service);
 
   // Older requests address a lite topic with a further header field.
@@ -52,6 +58,11 @@ export const liteTopics = standardCapability(declaration, (core: Core, settings)
       SearchOffsetByTimestamp,
       (request) => SearchOffsetByTimestamp.header.field(request, 'liteTopic'),
       reads.searchOffset,
+    ),
+    variant(
+      RedriveDeadLetters,
+      (request) => service.catalog.group(RedriveDeadLetters.header.field(request, 'group') ?? ''),
+      new RedriveRequests(service).redrive,
     ),
     // A proxy that could not look the group up would otherwise give one consumer the messages of all lite topics.
     variant(
@@ -89,9 +100,7 @@ const liteGroupIn = ({ catalog }: LiteService, groups: { srcGroup: string; destG
   [groups.srcGroup, groups.destGroup].find((name) => catalog.group(name));
 
 const hasNoOffsets = (group: string) =>
-  invalid(
-    `${group} is a lite group and has no offsets by queue; subscribe to a lite topic with an offset option instead`,
-  );
+  invalid(`${group} is a lite group and has no offsets by queue; use resetOffsetByTime of BatonMQ's mqadmin`);
 
 /** Returns the code of a request, and a matcher that selects `handle` if `marker` returns something truthy. */
 function variant<T extends RequestType>(

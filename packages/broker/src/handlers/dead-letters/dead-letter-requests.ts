@@ -2,10 +2,10 @@ import { DLQ_PREFIX } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type Incoming, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
+import { copyLetters } from '../../core/records/copy-letters';
 import { appendAgain } from '../../core/records/dead-letter-copy';
 import { popRedriveOf } from '../../core/write/pop-redrive';
 import { failedCopyOf, writableRetryTopic } from '../send/retries';
-import { copyLetters } from './copy-letters';
 
 /**
  * REQUEUE_DEAD_LETTERS and REDRIVE_DEAD_LETTERS. Copies may use the disk's reserve, so both work while sends are

@@ -9,6 +9,7 @@ import {
 } from '@batonmq/message';
 import { RequestRejected, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
+import { liteRedriveTopic } from '../../core/records/lite-redrive';
 import { isForeignRetry } from '../../core/read/retry-owner';
 
 type Deps = Pick<BrokerCore, 'host' | 'config' | 'queues' | 'topics'>;
@@ -79,6 +80,7 @@ function compactedRecord({ queues }: Deps, reference: Reference): Buffer | undef
 function isAuthorized(message: StoredMessage, { group, originTopic = '' }: Reference): boolean {
   const own = RETRY_PREFIX + group;
   const topics = [originTopic, own, `${own}_${originTopic}`, `${own}+${originTopic}`];
+  if (message.topic === liteRedriveTopic(originTopic, group)) return true;
   if (topics.includes(message.topic)) return !isForeignRetry(message, group);
   return lmqOffsetOf(message.properties, originTopic) !== undefined;
 }

@@ -11,6 +11,7 @@ import { t } from '../../i18n';
 import { links } from '../../links';
 import { EditGroupForm } from './group-forms';
 import { ResetForm } from './reset-form';
+import { LiteGroup } from '../lite-topics/lite-topics-page';
 import { RelatedFindings } from '../overview/findings';
 
 type Group = OutputOf<'group'>;
@@ -40,11 +41,17 @@ export function GroupPage({ name }: { name: string }) {
                 [t('Lag'), <Count value={group.lag} />],
                 [t('Lag in time'), formatDuration(group.unreachable.length > 0 ? undefined : group.lagMs)],
                 [t('Committed per second'), formatRate(group.committedTps)],
-                [t('Members'), <Count value={group.members.length} />],
+                [t('Members'), <Count value={(group.lite?.clients ?? group.members).length} />],
               ]}
             />
-            <Queues {...group} />
-            <Members {...group} />
+            {group.liteParent === undefined ? (
+              <>
+                <Queues {...group} />
+                <Members {...group} />
+              </>
+            ) : (
+              <LiteGroup parent={group.liteParent} group={name} withTotals={false} />
+            )}
           </>
         )}
       </Loaded>
@@ -52,9 +59,9 @@ export function GroupPage({ name }: { name: string }) {
   );
 }
 
-function Actions({ name, group: { config, queues } }: { name: string; group: Group }) {
+function Actions({ name, group: { config, queues, liteParent } }: { name: string; group: Group }) {
   // Retry topics last.
-  const topics = [...new Set(queues.map(({ topic }) => topic))].sort(
+  const topics = [...new Set(liteParent === undefined ? queues.map(({ topic }) => topic) : [liteParent])].sort(
     (a, b) => Number(a.startsWith('%')) - Number(b.startsWith('%')),
   );
   return (
@@ -65,7 +72,7 @@ function Actions({ name, group: { config, queues } }: { name: string; group: Gro
       </Link>
       {topics.length > 0 && (
         <Action label={t('Reset offsets')} title={t('Reset the offsets of {name}', { name })} icon={Rewind}>
-          <ResetForm group={name} topics={topics} />
+          <ResetForm group={name} topics={topics} isLite={liteParent !== undefined} />
         </Action>
       )}
       {config && (
@@ -87,8 +94,7 @@ function Actions({ name, group: { config, queues } }: { name: string; group: Gro
   );
 }
 
-function whyNoOffsets({ liteParent, connection }: Group): string {
-  if (liteParent !== undefined) return t('The group reads the lite topics of {topic}.', { topic: liteParent });
+function whyNoOffsets({ connection }: Group): string {
   if (connection?.messageModel === 'BROADCASTING') return t('The members broadcast, and keep their own offsets.');
   return t('The group has committed nothing yet, or it broadcasts.');
 }

@@ -9,15 +9,17 @@ import { formatNumber, localTime } from '../../format';
 import { t } from '../../i18n';
 
 /** Previews the new offset of each queue; the reset can be confirmed only while that preview is shown. */
-export function ResetForm({ group, topics }: { group: string; topics: readonly string[] }) {
+export function ResetForm({ group, topics, isLite }: { group: string; topics: readonly string[]; isLite: boolean }) {
+  const [liteTopic, setLiteTopic] = useState('');
   const [topic, setTopic] = useState(topics[0] ?? '');
   const [target, setTarget] = useState('');
   const [time, setTime] = useState(() => localTime(Date.now() - 3_600_000));
   const to = target === 'end' ? ('end' as const) : target === 'start' ? 0 : Date.parse(time);
   const isValid = target !== '' && (to === 'end' || to >= 0);
-  const preview = useApi('resetPreview', { group, topic, to }, { enabled: isValid });
+  const input = { group, topic, to, ...(liteTopic === '' ? {} : { liteTopic }) };
+  const preview = useApi('resetPreview', input, { enabled: isValid });
   const run = (): Promise<string> =>
-    act('resetOffsets', { group, topic, to }).then(() => t('The offsets of {name} were reset', { name: group }));
+    act('resetOffsets', input).then(() => t('The offsets of {name} were reset', { name: group }));
   return (
     <ActionForm submit={t('Reset offsets')} isDangerous isDisabled={!isValid || !preview.isSuccess} run={run}>
       <div className="fields">
@@ -34,6 +36,13 @@ export function ResetForm({ group, topics }: { group: string; topics: readonly s
           ]}
         />
       </div>
+      {isLite && (
+        <Field
+          label={t('Lite topic (empty: all)')}
+          value={liteTopic}
+          onChange={(event) => setLiteTopic(event.target.value.trim())}
+        />
+      )}
       {target === 'time' && (
         <Field
           label={t('Time')}
@@ -64,7 +73,11 @@ function Preview({ queues }: { queues: readonly QueueReset[] }) {
         rowKey={({ brokerName, queueId }) => `${brokerName}/${queueId}`}
         empty={<Empty title={t('No offsets')} />}
         columns={[
-          { header: t('Queue'), cell: ({ brokerName, queueId }) => `${brokerName} / ${queueId}` },
+          {
+            header: t('Queue'),
+            cell: ({ brokerName, queueId, liteTopicCount }) =>
+              liteTopicCount === undefined ? `${brokerName} / ${queueId}` : brokerName,
+          },
           {
             header: t('Consumer offset'),
             cell: ({ consumerOffset }) => formatNumber(consumerOffset),

@@ -98,20 +98,30 @@ function LiteTopic(input: { parent: string; liteTopic: string }) {
   );
 }
 
-function LiteGroup({ parent, group }: { parent: string; group: string }) {
+export function LiteGroup({
+  parent,
+  group,
+  withTotals = true,
+}: {
+  parent: string;
+  group: string;
+  withTotals?: boolean;
+}) {
   const title = t('Lag of {group}', { group });
   return (
     <Card title={title}>
       <Loaded query={useApi('liteGroup', { group })}>
         {({ lag, consumers, largest }) => (
           <>
-            <Values
-              kind="stats"
-              values={[
-                [t('Lag'), <Count value={lag} />],
-                [t('Consumers'), <Count value={consumers} />],
-              ]}
-            />
+            {withTotals && (
+              <Values
+                kind="stats"
+                values={[
+                  [t('Lag'), <Count value={lag} />],
+                  [t('Consumers'), <Count value={consumers} />],
+                ]}
+              />
+            )}
             <Table
               label={title}
               rows={largest}

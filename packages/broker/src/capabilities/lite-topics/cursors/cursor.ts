@@ -168,3 +168,10 @@ export function suspend(cursor: Cursor, offset: number, now: Now, invisibleMs: n
   const current = countedFrom(cursor, now);
   return received(current, current.leases.map(change));
 }
+
+/** Ends the suspensions. A message that is being handled, or that waits for its retry, stays invisible. */
+export function resume(cursor: Cursor, now: Now): Cursor {
+  const current = countedFrom(cursor, now);
+  const change = (one: Lease): Lease => (one.state === 'suspended' ? { ...one, untilMs: now.wallMs } : one);
+  return { ...current, leases: current.leases.map(change) };
+}

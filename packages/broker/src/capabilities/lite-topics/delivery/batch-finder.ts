@@ -1,11 +1,11 @@
 import { NotCached, NotLoaded } from '@batonmq/broker-store/internals';
 import { errorFields } from '@batonmq/host';
-import { decodeMessage, lmqOffsetOf } from '@batonmq/message';
 import type { BrokerCore } from '../../../core/core';
 import type { Now } from '../../../state/state-machine';
 import { batchLimit, blockedMs, committedOf, endBatch, skipBelow, type Cursor } from '../cursors/cursor';
 import type { GroupSession, LiteClient } from './group-session';
 import type { MasterState } from './master-state';
+import { entriesOf } from './own-records';
 
 /** Per event-loop tick. After a failover every subscription is a candidate once. */
 const MAX_EXAMINED = 256;
@@ -201,19 +201,16 @@ export class BatchFinder {
     const from = committedOf(cursor);
     const limit = batchLimit(cursor);
     const read = this.core.queues.read(group.name, queue, 0, from, Math.min(maxCount, limit), maxBytes);
-    const all = read.chunks.flatMap(recordsIn).map((record) => {
-      return { record, offset: lmqOffsetOf(decodeMessage(record).properties, queue) ?? -1 };
-    });
-    const wanted = all.filter(({ offset }) => offset >= from && offset < from + limit);
-    if (wanted.length > 0) {
-      return {
-        liteTopic,
-        cursor,
-        records: wanted.map(({ record }) => record),
-        offsets: wanted.map(({ offset }) => offset),
-      };
+    const records: Buffer[] = [];
+    const offsets: number[] = [];
+    for (const { record, offset } of entriesOf(read.chunks, queue, group)) {
+      if (record === undefined || offset < from || offset >= from + limit) continue;
+      records.push(record);
+      offsets.push(offset);
     }
-    // The store has skipped messages that are expired or corrupt.
+    if (records.length > 0) return { liteTopic, cursor, records, offsets };
+
+    // The messages are expired, corrupt, or redriven to another group.
     const next = Math.min(read.nextBeginOffset, from + limit);
     if (next > from) state.cursors.set(group, liteTopic, skipBelow(cursor, next), client.payer);
     return void session.block(liteTopic, next > from ? 0 : RETRY_MS);
@@ -222,12 +219,4 @@ export class BatchFinder {
 
 function* concat<T>(...parts: Iterable<T>[]): Iterable<T> {
   for (const part of parts) yield* part;
-}
-
-function recordsIn(bytes: Buffer): Buffer[] {
-  const records: Buffer[] = [];
-  for (let at = 0; at < bytes.length; at += bytes.readInt32BE(at)) {
-    records.push(bytes.subarray(at, at + bytes.readInt32BE(at)));
-  }
-  return records;
 }

@@ -103,6 +103,17 @@ export class MasterState {
     return session.join(clientId, peer, payer);
   }
 
+  /**
+   * Makes a group look at a lite topic in which an operator has given it work.
+   * @throws RequestRejected; HostError
+   */
+  reopen(group: BoundGroup, liteTopic: string, payer: Payer): void {
+    const session = group.isWildcard ? this.open(group) : this.sessions.get(group.name);
+    session?.scan?.reopen(liteTopic, { payer });
+    session?.recheck(liteTopic);
+    if (session?.scan !== undefined && session.scan.openName(liteTopic) === undefined) session.resumeScanLater();
+  }
+
   /** Call when an LMQ has a new message. */
   arrived(queue: string): void {
     const parsed = this.sessions.size === 0 ? undefined : parseLiteQueueName(queue);

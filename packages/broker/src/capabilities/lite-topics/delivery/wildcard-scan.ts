@@ -18,6 +18,12 @@ const READ_COUNT = 256;
 const READ_BYTES = 1 << 20;
 const SAVE_MS = 1000;
 
+/**
+ * Stands for a queue id while a lite topic has work that the parent's queues do not show. A scan that finds it in its
+ * position lists all lite topics.
+ */
+const REOPENED = -1;
+
 /** The next offset by queue id of the parent; absent if 0. */
 type Offsets = Record<number, number>;
 
@@ -29,11 +35,11 @@ interface Open {
   readonly reservation: Reservation;
 }
 
-/** A visit of all lite topics, for those with kept messages. */
+/** A visit of all lite topics, for those with kept messages or for the reopened ones. */
 interface Listing {
   readonly lmqs: Iterator<{ readonly name: string }>;
   next: IteratorResult<{ readonly name: string }>;
-  /** Where the parent's queues began when it did, and one of them whose position lay before that. */
+  /** Where the parent's queues began when it did, and one whose position lay before that, or REOPENED. */
   readonly starts: readonly number[];
   readonly queueId: number;
 }
@@ -69,7 +75,7 @@ export class WildcardScan {
     const record = records.get<Offsets>(group, WILDCARD);
     const isCurrent = record !== undefined && record.logEnd >= (core.topics.deletedAt(group.parent) ?? 0);
     this.offsets = isCurrent ? { ...record.value } : {};
-    this.width = Number(Object.keys(this.offsets).at(-1) ?? -1) + 1 || 0;
+    this.width = Object.keys(this.offsets).reduce((width, queueId) => Math.max(width, Number(queueId) + 1), 0);
     this.saved = JSON.stringify(this.offsets);
   }
 
@@ -85,8 +91,8 @@ export class WildcardScan {
     const length = Math.max(readQueueNums, writeQueueNums, this.width);
     this.width = length;
 
-    const kept = this.advanceKept(consumer);
-    if (kept !== undefined) return kept.length === 0 && this.isPaused ? undefined : kept;
+    const listed = this.advanceListing(consumer);
+    if (listed !== undefined) return listed.length === 0 && this.isPaused ? undefined : listed;
 
     const openBefore = this.open.size;
     for (let tried = 0; tried < length && this.open.size < MAX_OPEN; tried++) {
@@ -133,25 +139,18 @@ export class WildcardScan {
    * first lists the lite topics. Its position stays until they are finished, so that the next master does the same.
    * @returns undefined if that is not needed
    */
-  private advanceKept(consumer: Consumer): string[] | undefined {
-    const { store, queues } = this.core;
-    const { parent } = this.group;
-    const prefix = liteQueueName(parent, '');
-    if (this.listing === undefined) {
-      if (!queues.hasKeptFiles) return undefined;
-      const starts = Array.from({ length: this.width }, (_, queueId) => store.minOffsetInQueue(parent, queueId));
-      const queueId = starts.findIndex((start, id) => start > (this.offsets[id] ?? 0));
-      if (queueId < 0) return undefined;
-      const lmqs = store.lmqs.list(prefix)[Symbol.iterator]();
-      this.listing = { lmqs, next: lmqs.next(), starts, queueId };
-    }
+  private advanceListing(consumer: Consumer): string[] | undefined {
+    const { queues } = this.core;
+    const prefix = liteQueueName(this.group.parent, '');
+    this.listing ??= this.dueListing(prefix);
+    if (this.listing === undefined) return undefined;
 
     const { listing } = this;
     const names: string[] = [];
     for (let count = 0; listing.next.done !== true && count < READ_COUNT; count++) {
       const queue = listing.next.value.name;
       const name = queue.slice(prefix.length);
-      if (queues.hasKept(queue, 0) && !this.open.has(name)) {
+      if ((listing.queueId === REOPENED || queues.hasKept(queue, 0)) && !this.open.has(name)) {
         const from = this.offsets[listing.queueId] ?? 0;
         this.isPaused = this.open.size >= MAX_OPEN || !this.tryOpen(name, listing.queueId, from, consumer);
         if (this.isPaused) return names;
@@ -165,8 +164,38 @@ export class WildcardScan {
     for (const [queueId, start] of listing.starts.entries()) {
       this.offsets[queueId] = Math.max(start, this.offsets[queueId] ?? 0);
     }
+    if (listing.queueId === REOPENED) delete this.offsets[REOPENED];
     this.listing = undefined;
     return names;
+  }
+
+  private dueListing(prefix: string): Listing | undefined {
+    const { store, queues } = this.core;
+    const { parent } = this.group;
+    const listingOf = (starts: readonly number[], queueId: number): Listing => {
+      const lmqs = store.lmqs.list(prefix)[Symbol.iterator]();
+      return { lmqs, next: lmqs.next(), starts, queueId };
+    };
+    if (REOPENED in this.offsets) return listingOf([], REOPENED);
+    if (!queues.hasKeptFiles) return undefined;
+    const starts = Array.from({ length: this.width }, (_, queueId) => store.minOffsetInQueue(parent, queueId));
+    const queueId = starts.findIndex((start, id) => start > (this.offsets[id] ?? 0));
+    return queueId < 0 ? undefined : listingOf(starts, queueId);
+  }
+
+  /**
+   * Gives the group a lite topic that it may have finished. The position is stored at once, for the next master.
+   * @throws RequestRejected SYSTEM_BUSY
+   */
+  reopen(liteTopic: string, consumer: Consumer): void {
+    const saved = JSON.parse(this.saved) as Offsets;
+    if (!(REOPENED in saved)) this.store({ ...saved, [REOPENED]: 0 }, consumer);
+
+    // An open one keeps its position, from which a scan finds it too.
+    if (this.open.has(liteTopic)) return;
+    if (this.open.size < MAX_OPEN && this.tryOpen(liteTopic, REOPENED, 0, consumer)) return;
+    this.offsets[REOPENED] = 0;
+    this.listing = undefined;
   }
 
   private tryOpen(liteTopic: string, queueId: number, from: number, { payer }: Consumer): boolean {
@@ -201,21 +230,24 @@ export class WildcardScan {
   }
 
   /** Stores the position, at most once a second. */
-  save({ payer }: Consumer): void {
+  save(consumer: Consumer): void {
     const nowMs = this.core.host.clock.monotonicMs();
     if (nowMs - this.savedMs < SAVE_MS) return;
     this.savedMs = nowMs;
     // With its last queue, so that the next master reads all of them even if the parent has fewer by then.
     const oldest: Offsets = { [Math.max(0, this.width - 1)]: 0, ...this.offsets };
     for (const { queueId, from } of this.open.values()) oldest[queueId] = Math.min(from, oldest[queueId] ?? 0);
-    const json = JSON.stringify(oldest);
-    if (json === this.saved) return;
+    if (JSON.stringify(oldest) === this.saved) return;
     try {
-      this.records.charge(this.group, WILDCARD, payer.user);
-      this.records.set(this.group, WILDCARD, oldest);
-      this.saved = json;
+      this.store(oldest, consumer);
     } catch {
       // The log is not writable, or the user has no room. An older position only makes the next scan longer.
     }
+  }
+
+  private store(position: Offsets, { payer }: Consumer): void {
+    this.records.charge(this.group, WILDCARD, payer.user);
+    this.records.set(this.group, WILDCARD, position);
+    this.saved = JSON.stringify(position);
   }
 }

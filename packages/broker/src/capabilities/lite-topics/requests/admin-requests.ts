@@ -136,15 +136,16 @@ function routeGroupRequests(service: LiteService): void {
         );
       }
 
-      const batonClients = [...(state.sessionOf(name)?.clients.keys() ?? [])].slice(0, MAX_LISTED_CLIENTS);
+      const connected = [...(state.sessionOf(name)?.clients.values() ?? [])].filter((client) => !client.peer.closed);
+      const batonClients = connected.slice(0, MAX_LISTED_CLIENTS).map(({ id }) => id);
       const common = { group: name, parentTopic: group.parent, batonClients };
 
       if (!liteTopic) {
         if (topK < 1) throw invalid(`topK must be at least 1, not ${topK}`);
         await lag.load([group]);
-        const { measuredAt, lagCountTopK, lagTimestampTopK, ...totals } = lag.of(group);
+        const { measuredAt, isOutdated = false, lagCountTopK, lagTimestampTopK, ...totals } = lag.of(group);
         const top = { lagCountTopK: lagCountTopK.slice(0, topK), lagTimestampTopK: lagTimestampTopK.slice(0, topK) };
-        return reply({}, { ...common, ...totals, ...top, batonMeasuredAt: measuredAt });
+        return reply({}, { ...common, ...totals, ...top, batonMeasuredAt: isOutdated ? 0 : measuredAt });
       }
 
       return store.reads.complete(() => {

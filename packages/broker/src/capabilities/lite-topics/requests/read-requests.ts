@@ -1,5 +1,6 @@
 import type { Requests } from '@batonmq/protocol';
 import { ResponseCode, type Incoming, type Response } from '@batonmq/remoting';
+import { entriesOf } from '../delivery/own-records';
 import type { LiteService } from '../lite-service';
 
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
@@ -44,14 +45,16 @@ export class ReadRequests {
     if (queueOffset < first || queueOffset > end) {
       return { ...at(queueOffset < first ? first : end), code: ResponseCode.PULL_OFFSET_MOVED };
     }
-    const { chunks, count, nextBeginOffset, status } = core.queues.getMessages(
-      queue,
-      0,
-      queueOffset,
-      Math.max(1, maxMsgNums),
-      MAX_RESPONSE_BYTES,
-    );
-    if (count === 0) return { ...at(nextBeginOffset), code: ResponseCode.PULL_RETRY_IMMEDIATELY, remark: status };
+    const {
+      chunks: stored,
+      nextBeginOffset,
+      status,
+    } = core.queues.getMessages(queue, 0, queueOffset, Math.max(1, maxMsgNums), MAX_RESPONSE_BYTES);
+    const reader = { parent: topic, name: header.consumerGroup };
+    const chunks = entriesOf(stored, queue, reader).flatMap(({ record }) => record ?? []);
+    if (chunks.length === 0) {
+      return { ...at(nextBeginOffset), code: ResponseCode.PULL_RETRY_IMMEDIATELY, remark: status };
+    }
     core.consumeHooks.delivering('lite', { topic, consumerGroup: header.consumerGroup }, request, peer, chunks);
     return { ...at(nextBeginOffset), remark: status, body: chunks };
   }

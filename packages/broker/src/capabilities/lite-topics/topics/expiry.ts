@@ -3,6 +3,7 @@ import type { LmqInfo } from '@batonmq/broker-store';
 import { LITE_PREFIX, parseLiteQueueName } from '@batonmq/message';
 import { awaitInSteps, type WaitingSteps } from '@batonmq/host/internals';
 import type { BrokerCore } from '../../../core/core';
+import { REDRIVEN } from '../../../core/records/lite-redrive';
 import { parseCursorQueueName } from '../cursors/group-records';
 import type { MasterState } from '../delivery/master-state';
 import { WILDCARD } from '../delivery/wildcard-scan';
@@ -112,7 +113,8 @@ export class Expiry {
     if (cursor !== undefined) {
       const { parent, group, liteTopic } = cursor;
       if (catalog.group(group)?.parent !== parent) return true;
-      if (!isOld || liteTopic === WILDCARD || state.sessionOf(group)?.subscribersOf(liteTopic).size) return false;
+      if (liteTopic === WILDCARD || liteTopic === REDRIVEN) return false;
+      if (!isOld || state.sessionOf(group)?.subscribersOf(liteTopic).size) return false;
       return catalog.bounds(parent, liteTopic).end === 0;
     }
     const parsed = parseLiteQueueName(name);

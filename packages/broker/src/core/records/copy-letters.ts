@@ -2,7 +2,7 @@ import { textOf } from '@batonmq/host';
 import { yieldToEventLoop } from '@batonmq/host/internals';
 import type { StoredMessage } from '@batonmq/message';
 import { RequestRejected, ResponseCode, type Response } from '@batonmq/remoting';
-import type { BrokerCore } from '../../core/core';
+import type { BrokerCore } from '../core';
 
 const READ_LETTERS = 64;
 

@@ -29,6 +29,7 @@ export type Tool =
   | 'fish'
   | 'chromium'
   | 'postgres'
+  | 'pgbouncer'
   | 'weed';
 
 /** The tools whose versions toolchain.sh checks, with their names there. */
@@ -65,6 +66,7 @@ const PROBES: Record<
   fish: { command: 'fish', args: ['--version'], wanted: 'fish' },
   chromium: { command: 'chromium', args: ['--version'], wanted: 'Chromium (chromium)' },
   weed: { command: 'weed', args: ['version'], wanted: 'SeaweedFS (weed; `.ci/install` gets it with micromamba)' },
+  pgbouncer: { command: 'pgbouncer', args: ['--version'], wanted: 'PgBouncer (pgbouncer)' },
   postgres: {
     command: 'sh',
     args: ['-c', 'setpriv --version && "$(pg_config --bindir)/postgres" --version'],

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Admin } from '@batonmq/admin';
 import { Producer } from '@batonmq/client';
+import { propagation } from '@opentelemetry/api';
 import type { Client } from 'pg';
 import { masterOf, type Cluster } from '../../harness/cluster';
 import { eventually } from '../../harness/deadline';
@@ -19,7 +20,7 @@ const LOAD = join(__dirname, 'outbox-load.mjs');
 
 // The example is outside this TypeScript project, so it cannot be imported.
 const { enqueue } = jest.requireActual<{
-  enqueue: (transaction: Client, topic: string, orderKey: string, value: unknown) => Promise<void>;
+  enqueue: (transaction: Client, topic: string, orderKey: string, value: unknown, fields?: object) => Promise<void>;
 }>('../../../examples/outbox/enqueue');
 
 const LIMIT_MS = 30_000;
@@ -47,7 +48,7 @@ function itemsByCustomer(orders: readonly Order[]): Record<string, string[]> {
   return items;
 }
 
-interopSuite('the outbox', ['postgres'], () => {
+interopSuite('the outbox', ['postgres', 'pgbouncer'], () => {
   const running: TestProcess[] = [];
   const clients: Client[] = [];
   let directory: string;
@@ -55,11 +56,13 @@ interopSuite('the outbox', ['postgres'], () => {
   let cluster: Cluster;
   let admin: Admin;
   let billing: TestProcess;
+  /** For the programs that a test starts. */
+  let variables: Record<string, string> = {};
 
   /** @param name of a program of the example, or `LOAD` */
   function start(name: string, ...args: string[]): TestProcess {
     const program = name === LOAD ? LOAD : join(EXAMPLE, `${name}.ts`);
-    const env = { ...process.env, ...postgres.variables };
+    const env = { ...process.env, ...postgres.variables, ...variables };
     return new TestProcess([process.execPath, program, ...args], { env });
   }
 
@@ -84,6 +87,8 @@ interopSuite('the outbox', ['postgres'], () => {
     billing = start('billing', cluster.namesrvAddress);
   });
   afterEach(async () => {
+    variables = {};
+    propagation.disable();
     await Promise.all(running.splice(0).map((one) => one.kill()));
     await Promise.all(clients.splice(0).map((one) => one.end()));
   });
@@ -143,6 +148,80 @@ interopSuite('the outbox', ['postgres'], () => {
     await expectInvoices('customer-7', ['a book', 'a pen']);
     expect([await relay.kill('SIGTERM'), relay.output]).toEqual([0, '']);
     expect(await count('outbox')).toBe(0);
+  });
+
+  it('works through PgBouncer, also with keys that need quoting', async () => {
+    const { pooler, port } = await postgres.startPooler();
+    running.push(pooler);
+    variables = { PGPORT: String(port) };
+    const customer = "pooled \\'; -- $1";
+    startRelay();
+    expect(await run('place-order', customer, 'a book').exited).toBe(0);
+    await expectInvoices(customer, ['a book']);
+    await until('the outbox is empty', async () => (await count('outbox')) === 0);
+  });
+
+  it('has the server end the statements of the application and the relay that wait for a lock', async () => {
+    const migration = await begin();
+    await migration.query('LOCK TABLE outbox');
+    const relay = startRelay();
+    const application = run('place-order', 'locked out', 'a book');
+    const hasTimedOut = ({ output }: TestProcess): boolean =>
+      output.includes('canceling statement due to statement timeout');
+    await eventually(2 * LIMIT_MS, 'both time out', async () => [relay, application].every(hasTimedOut));
+  });
+
+  it('carries keys, tags, properties, bytes, a delay, a lite topic and the trace context', async () => {
+    const [master] = await admin.brokers.masters();
+    const topic = { readQueueNums: 1, writeQueueNums: 1, perm: 6 };
+    await admin.topics.save(master!.address, { ...topic, topicName: 'hooks', attributes: '+message.type=LITE' });
+    await cluster.createTopic('timeouts', 1);
+    propagation.setGlobalPropagator({
+      inject: (_context, carrier, setter) => setter.set(carrier, 'traceparent', 'of the request'),
+      extract: (context) => context,
+      fields: () => ['traceparent'],
+    });
+    const transaction = await begin();
+    const dueMs = Date.now() + 3000;
+    await enqueue(transaction, 'timeouts', 'k', 7, {
+      keys: 'order-7',
+      tags: 'cancel',
+      properties: { a: 'b' },
+      delayMs: 3000,
+    });
+    await enqueue(transaction, 'hooks', 'acme', Buffer.from([0, 255]), { liteTopic: 'acme' });
+    await transaction.query('COMMIT');
+
+    startRelay();
+    const first = (name: string) => eventually(LIMIT_MS, name, async () => (await admin.messages.all(name))[0]);
+    const timeout = await first('timeouts');
+    expect(timeout).toMatchObject({ keys: [expect.any(String), 'order-7'], tags: 'cancel' });
+    expect(Object.fromEntries(timeout.properties)).toMatchObject({ a: 'b', traceparent: 'of the request' });
+    expect(Number(timeout.properties.get('TIMER_DELIVER_MS'))).toBeGreaterThanOrEqual(dueMs);
+    const hook = await first('hooks');
+    expect([hook.properties.get('__LITE_TOPIC'), [...hook.body]]).toEqual(['acme', [0, 255]]);
+    await until('the outbox is empty', async () => (await count('outbox')) === 0);
+  });
+
+  it.each([
+    [{ keys: 'two words' }, 'keys_have_no_spaces'],
+    [{ liteTopic: 'a.b' }, 'lite_topic_name'],
+    [{ liteTopic: 'a', delayMs: 1 }, 'lite_topic_is_not_delayed'],
+  ])('fails the transaction for %j, which no producer accepts', async (fields, constraint) => {
+    await expect(enqueue(await begin(), 'orders', 'refused', {}, fields)).rejects.toThrow(constraint);
+  });
+
+  it("holds a topic's events in a new relay while one of its replica groups is missing", async () => {
+    expect(await count("outbox_groups WHERE topic = 'orders'")).toBe(1);
+    await postgres.query("INSERT INTO outbox_groups VALUES ('orders', 'broker-b')");
+    await commit('held', 'one');
+    startRelay();
+    await until('the reason', async () => (await count("outbox WHERE last_error LIKE '%waits for broker-b%'")) === 1);
+    expect(await published('held')).toEqual([]);
+
+    await postgres.query(statementOfGuide('DELETE FROM outbox_groups'));
+    await expectInvoices('held', ['one']);
+    await until('the outbox is empty', async () => (await count('outbox')) === 0);
   });
 
   it('follows the order of the commits, and numbers no event that was rolled back', async () => {
@@ -237,7 +316,7 @@ interopSuite('the outbox', ['postgres'], () => {
     ]);
     expect(await published('customer-8')).toEqual([]);
 
-    await postgres.query(statementOfGuide('DELETE FROM outbox').replace('EVENT-ID', String(failures[0]?.id)));
+    await postgres.query(statementOfGuide('DELETE FROM outbox WHERE').replace('EVENT-ID', String(failures[0]?.id)));
     await expectInvoices('customer-8', ['behind it']);
     await cluster.createTopic('missing', 1);
     await expireClaims();

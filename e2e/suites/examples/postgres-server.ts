@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Client } from 'pg';
 import { eventually } from '../../harness/deadline';
@@ -46,6 +47,25 @@ export class PostgresServer {
     await eventually(LIMIT_MS, 'PostgreSQL accepts connections', () => this.query('SELECT 1'));
   }
 
+  /** Starts a PgBouncer with transaction pooling in front of it. The caller kills the process. */
+  async startPooler(): Promise<{ pooler: TestProcess; port: number }> {
+    const port = await freePorts();
+    const settings = [
+      '[databases]',
+      `postgres = host=127.0.0.1 port=${this.port} user=postgres`,
+      '[pgbouncer]',
+      'listen_addr = 127.0.0.1',
+      `listen_port = ${port}`,
+      'unix_socket_dir =',
+      'auth_type = any',
+      'pool_mode = transaction',
+    ];
+    writeFileSync(join(this.directory, 'pgbouncer.ini'), settings.join('\n'), { mode: 0o644 });
+    const pooler = this.runUnprivileged('pgbouncer', 'pgbouncer.ini');
+    await eventually(LIMIT_MS, 'PgBouncer is up', async () => pooler.output.includes('process up'));
+    return { pooler, port };
+  }
+
   /** Ends the server's processes without a checkpoint. Unlike SIGKILL, SIGQUIT leaves no shared memory behind. */
   async crash(): Promise<void> {
     await this.server?.kill('SIGQUIT');
@@ -73,8 +93,11 @@ export class PostgresServer {
 
   private run(program: string, ...args: string[]): TestProcess {
     const path = join(execFileSync('pg_config', ['--bindir'], { encoding: 'utf8' }).trim(), program);
+    return this.runUnprivileged(path, '-D', join(this.directory, 'data'), ...args);
+  }
+
+  private runUnprivileged(...command: string[]): TestProcess {
     const user = IS_ROOT ? ['--reuid=postgres', '--regid=postgres', '--clear-groups'] : [];
-    const command = ['setpriv', ...user, '--pdeathsig=QUIT', path, '-D', join(this.directory, 'data'), ...args];
-    return new TestProcess(command, { cwd: this.directory });
+    return new TestProcess(['setpriv', ...user, '--pdeathsig=QUIT', ...command], { cwd: this.directory });
   }
 }

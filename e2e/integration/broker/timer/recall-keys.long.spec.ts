@@ -10,7 +10,9 @@ async function start(uniqueKey: string, properties: Record<string, string> = {})
   const { recallHandle } = await client.send('order', '', { i: due + pair('UNIQ_KEY', uniqueKey) });
   return {
     cluster,
-    recall: () => settle(cluster, client.invoke(RequestCode.RECALL_MESSAGE, { topic: 'Orders', recallHandle })),
+    recallHandle,
+    recall: (handle = recallHandle) =>
+      settle(cluster, client.invoke(RequestCode.RECALL_MESSAGE, { topic: 'Orders', recallHandle: handle })),
     sendMarker: (topic: string, key: string) => client.send('0', due + pair('TIMER_DEL_UNIQKEY', key), { b: topic }),
     async delivered(): Promise<string[]> {
       await cluster.world.run(15_000);
@@ -46,9 +48,11 @@ it.each([
   expect(propertyOf(decodeMessage(marker).properties, 'TIMER_DEL_UNIQKEY')).toBe(written);
 });
 
-it('a recall that is switched off names the key that allows it', async () => {
-  const { recall } = await start('id', { recallMessageEnable: 'false' });
-  expect(await recall()).toMatchObject({
+it('while recall is switched off, a send gets no handle, and a recall names the key that allows it', async () => {
+  const { recallHandle: earlier } = await start('id');
+  const { recall, recallHandle } = await start('id', { recallMessageEnable: 'false' });
+  expect(recallHandle).toBeUndefined();
+  expect(await recall(earlier)).toMatchObject({
     code: ResponseCode.NO_PERMISSION,
     remark: expect.stringContaining('recallMessageEnable=true'),
   });

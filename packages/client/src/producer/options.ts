@@ -97,6 +97,9 @@ export interface SendReceipt {
   readonly queueOffset: number;
   /** Number of attempts. If greater than 1, duplicates may have been stored. */
   readonly attempts: number;
-  /** Handle for `producer.recall`. Set for timer messages if the broker allows recall. */
+  /**
+   * Handle for `producer.recall`. Set for timer messages if the broker has `recallMessageEnable=true`. RocketMQ's
+   * brokers set it without that key too, and then reject the recall.
+   */
   readonly recallHandle: string | undefined;
 }

@@ -24,6 +24,8 @@ type Core = Pick<
 /** Adds RECALL_MESSAGE, which cancels a timer message by the handle from its send response. Requires `timers`. */
 export const recall = standardCapability(declaration, (core: Core, settings) => {
   core.putHooks.annotate((placed) => {
+    // RocketMQ also returns a handle while it rejects every recall.
+    if (!settings.recallMessageEnable) return undefined;
     const recallHandle = recallHandleOf(placed, settings.brokerName, core.host.checksums);
     return recallHandle === undefined ? undefined : { recallHandle };
   });

@@ -109,7 +109,9 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
     const connectionSet = [...connectionList(state?.connections.values() ?? []), ...byClientId.values()];
     // A proxy reports the subscriptions of its gRPC clients as one table, so they cannot be compared here.
     const comparison = withComparison && state && proxied.length === 0 && { differingTopics: differingTopics(state) };
-    const popped = withComparison && proxied.length > 0 && { poppedTopics: subscriptions.map(([topic]) => topic) };
+    const popping = [...subscriptions, ...(state?.consumeType === 'CONSUME_POP' ? state.subscriptions : [])];
+    const hasPopping = proxied.length > 0 || popping.length > 0;
+    const popped = withComparison && hasPopping && { poppedTopics: popping.map(([topic]) => topic) };
     return reply(
       {},
       { connectionSet, subscriptionTable, consumeType, messageModel, consumeFromWhere, ...comparison, ...popped },

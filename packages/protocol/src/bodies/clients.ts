@@ -90,7 +90,7 @@ export const consumerConnection = object({
   ...consumerSettings,
   /** BatonMQ extension: where the members' subscriptions differ. Absent if the broker does not know those of each. */
   differingTopics: maybe(v.array(string)),
-  /** BatonMQ extension, with `withComparison`: the topics of the gRPC members, if there are any. */
+  /** BatonMQ extension, with `withComparison`: the topics of the members that pop, if there are any. */
   poppedTopics: maybe(v.array(string)),
 });
 /** @source ConsumerConnection */

@@ -14,13 +14,13 @@ export { PullConsumer } from './consumer/pull-consumer';
 export { SimpleConsumer, type LeasedDelivery } from './consumer/simple-consumer';
 export { LiteConsumer } from './lite/lite-consumer';
 export {
-  SuspendError,
   type LiteConsumerOptions,
   type LiteDelivery,
   type LiteHandler,
   type LiteSubscribeOptions,
 } from './lite/options';
-export { NonRetryableError, RetryLaterError } from './consumer/retry-policy';
+export { Worker } from './worker/worker';
+export { NonRetryableError, RetryLaterError, SuspendError } from './consumer/retry-policy';
 export { json, parseValue } from './message/json';
 
 export type { ClientEvents } from './session/events';
@@ -47,4 +47,6 @@ export type {
   ReceiveOptions,
   SimpleConsumerOptions,
 } from './consumer/options';
+export type { LeaseOptions } from './leases/options';
+export type { WorkerOptions } from './worker/options';
 export type { Credentials } from '@batonmq/remoting';

@@ -1,6 +1,6 @@
 import { decodeMessages } from '@batonmq/message';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
-import { Consumer, Producer, PullConsumer, SimpleConsumer, json, parseValue } from '../src';
+import { Consumer, Producer, PullConsumer, SimpleConsumer, Worker, json, parseValue } from '../src';
 import { FakeCluster } from './fake-cluster';
 
 const badOption = (text: string) => ({ code: 'BAD_OPTION', message: expect.stringContaining(text) });
@@ -22,7 +22,7 @@ describe('options', () => {
     [{ nameServers: 'http://a:9876' }, 'is not host:port'],
     [{ credentials: 'user:secret' }, 'expected { accessKey, secretKey }'],
   ])('rejects %j', (more, text) => {
-    for (const Type of [Consumer, PullConsumer, SimpleConsumer]) {
+    for (const Type of [Consumer, PullConsumer, SimpleConsumer, Worker]) {
       expect(() => new Type({ ...valid, ...more } as never, () => {})).toThrow(
         expect.objectContaining(badOption(text)),
       );

@@ -39,7 +39,7 @@ export type ClientErrorCode =
   | 'OFFSET_MOVED'
   /** A warning: members of a consumer group have different topics or filters. */
   | 'SUBSCRIPTIONS_DIFFER'
-  /** A warning: a popped message was acknowledged after its invisible time, so it is probably delivered again. */
+  /** A warning: a popped message was not acknowledged within its invisible time, so it is probably delivered again. */
   | 'ACK_TOO_LATE'
   /** Too many sends are pending. */
   | 'BUFFER_FULL'

@@ -30,7 +30,6 @@ export abstract class PushConsumer<T> extends Client<keyof ClientEvents> {
   private readonly dispatcher: Dispatcher;
   private readonly topics: readonly string[];
   private readonly paused = new Set<string>();
-  private starting: Promise<void> | undefined;
 
   protected constructor(
     options: ConsumerOptions<T>,
@@ -73,16 +72,8 @@ export abstract class PushConsumer<T> extends Client<keyof ClientEvents> {
    * @throws ClientError REQUEST_FAILED if a broker rejects the group, filter or credentials, which also stops the
    *   consumer; STOPPED after `stop`
    */
-  async start(): Promise<void> {
-    try {
-      await this.track(() => {
-        this.starting ??= this.assigned.start();
-        return this.starting;
-      });
-    } catch (error) {
-      await this.stop();
-      throw error;
-    }
+  start(): Promise<void> {
+    return this.startOnce(() => this.assigned.start());
   }
 
   /**

@@ -33,7 +33,7 @@ export async function parsedEntry(
   try {
     // An asynchronous schema is application code, and can hang as a handler can.
     const value = await new HandlerCall(calls, [message]).withTimeout(() => parseValue(message, schema));
-    return { message: { ...message, extra: { value } } };
+    return { message: { ...message, extra: { ...message.extra, value } } };
   } catch (cause) {
     const ErrorType = codeOf(cause) === 'INVALID_PAYLOAD' ? NonRetryableError : Error;
     return { message, invalid: new ErrorType(textOf(cause), { cause }), alone: true };

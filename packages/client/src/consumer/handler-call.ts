@@ -26,12 +26,13 @@ export interface CallSettings {
   readonly spans: Spans | undefined;
 }
 
+export const DEFAULT_HANDLER_TIMEOUT_MS = 15 * 60_000;
 const RECHECK_MS = 10_000;
 /** How long a handler may take to return after an operator has skipped its messages. */
 const SKIP_GRACE_MS = 10_000;
 
 export function callSettingsOf(session: Session, options: HandlerOptions & { readonly group: string }): CallSettings {
-  const { group, telemetry, handlerTimeoutMs: timeoutMs = 15 * 60_000 } = options;
+  const { group, telemetry, handlerTimeoutMs: timeoutMs = DEFAULT_HANDLER_TIMEOUT_MS } = options;
   const slowMs = options.slowHandlerMs ?? Math.min(30_000, timeoutMs / 2);
   return { session, group, timeoutMs, slowMs, spans: telemetry && new Spans(telemetry, session.clientId) };
 }

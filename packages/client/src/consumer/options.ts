@@ -117,11 +117,11 @@ export interface ReceiveOptions {
   readonly signal?: AbortSignal;
 }
 
-const subscription = v.union([
+export const subscription = v.union([
   v.pipe(v.string(), v.regex(/^$|[^|\s]/, 'expected tags such as "a || b", or "*"')),
   v.strictObject({ sql: v.pipe(v.string(), v.nonEmpty()) }),
 ]);
-const position = v.picklist(['first', 'last']);
+export const position = v.picklist(['first', 'last']);
 export const DEFAULT_BUFFERED_BYTES = 64 * 1024 * 1024;
 export const DEFAULT_BATCH_SIZE = 32;
 export const byteLimit = v.pipe(v.number(), v.safeInteger(), v.minValue(1));

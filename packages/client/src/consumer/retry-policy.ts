@@ -24,6 +24,28 @@ export class RetryLaterError extends Error {
   }
 }
 
+/**
+ * Throw it from the handler of a `LiteConsumer` to postpone the lite topic, or from that of a `Worker` to postpone the
+ * job. It does not count as a failed attempt.
+ */
+export class SuspendError extends Error {
+  override readonly name = 'SuspendError';
+  readonly code = 'SUSPEND';
+
+  /** @throws ClientError BAD_OPTION unless `delayMs` is finite and not negative */
+  constructor(readonly delayMs: number) {
+    super(`suspended for ${delayMs} ms`);
+    validate('delayMs', retryDelay, delayMs);
+  }
+}
+
+/** @source DefaultMQPushConsumerImpl.popDelayLevel */
+const BACKOFF_SECONDS = [10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600, 7200] as const;
+
+/** The delay after a failed attempt, as the brokers' default delay levels give it to a `Consumer`. */
+export const backoffMs = (attempt: number): number =>
+  1000 * (BACKOFF_SECONDS[Math.min(attempt, BACKOFF_SECONDS.length) - 1] as number);
+
 /** A failed attempt, and what the retry policy decided. */
 export interface Failure {
   readonly error: unknown;

@@ -1,42 +1,19 @@
 import { masterOf } from '@batonmq/cluster-client';
-import { decodeMessages, isCompressed } from '@batonmq/message';
-import {
-  Requests,
-  parsePopHandle,
-  withHandles,
-  batchAcksOf,
-  formatPopHandle,
-  markedTopic,
-  releasePopped,
-  type PopHandle,
-  type SubscriptionData,
-  type ConsumerData,
-} from '@batonmq/protocol';
-import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
-import { ClientError, checkAborted, succeeded } from '../errors';
-import { inBatches } from '../in-batches';
+import { isCompressed } from '@batonmq/message';
+import { parsePopHandle, type PopHandle } from '@batonmq/protocol';
+import { ClientError, checkAborted } from '../errors';
+import { MAX_PER_POP } from '../leases/options';
+import { Receipts, type Receipt } from '../leases/receipts';
 import { unpack, type Buffered } from '../message/buffered';
 import { deliveryOf, type Delivery } from '../message/received';
 import { Client } from '../session/client';
 import { isPermanent } from '../session/events';
-import { HeartbeatSender } from '../session/heartbeat-sender';
 import { REQUEST_TIMEOUT_MS } from '../session/session';
-import { connectionProblems } from '../session/status';
 import { validate } from '../validation';
 import { FailedMessages } from './failed-messages';
 import { LateAcks } from './late-acks';
-import {
-  consumerDataOf,
-  receiveOptions,
-  retryDelay,
-  simpleOptions,
-  type ReceiveOptions,
-  type SimpleConsumerOptions,
-} from './options';
-import { PopStartOffsets } from './pop-start-offsets';
-import { SubscriptionCheck } from './subscription-check';
-import { tagMatcher } from './tag-matcher';
-import { verifySubscriptions } from './verify-subscriptions';
+import { receiveOptions, retryDelay, simpleOptions, type ReceiveOptions, type SimpleConsumerOptions } from './options';
+import { PopRequests } from './pop-requests';
 
 /** A popped message, invisible to the rest of the group until its invisible time ends. */
 export interface LeasedDelivery extends Delivery {
@@ -46,16 +23,9 @@ export interface LeasedDelivery extends Delivery {
 
 type Popped = Buffered<Pick<LeasedDelivery, 'handle'>>;
 
-const MAX_PER_REQUEST = 32;
 /** Maximum duration of one long poll. */
 const MAX_POLL_MS = 15_000;
 const RETRY_MS = 100;
-const SUBSCRIPTION_CHECK_MS = 30_000;
-const NO_MESSAGE_CODES = new Set<number>([
-  ResponseCode.POLLING_TIMEOUT,
-  ResponseCode.POLLING_FULL,
-  ResponseCode.PULL_NOT_FOUND,
-]);
 
 /**
  * Receives messages by pop. Each is redelivered unless acknowledged within its invisible time. Queues are not assigned,
@@ -65,33 +35,22 @@ const NO_MESSAGE_CODES = new Set<number>([
  * for (const message of await consumer.receive()) await consumer.acknowledge(message);
  */
 export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'disconnect' | 'deadLetter'> {
-  private readonly data: ConsumerData;
-  private readonly heartbeats: HeartbeatSender;
+  private readonly requests: PopRequests;
+  private readonly receipts: Receipts;
   private readonly failed: FailedMessages;
   private readonly lateAcks: LateAcks;
-  private readonly subscriptionCheck: SubscriptionCheck;
-  private readonly subscription: SubscriptionData;
-  private readonly matches: ReturnType<typeof tagMatcher>;
-  private readonly startOffsets: PopStartOffsets | undefined;
   private readonly receives = new Set<AbortController>();
   private starting: Promise<void> | undefined;
   private started = false;
   private roundRobin = 0;
-  private nextCheckMs = -Infinity;
 
   /** @throws ClientError BAD_OPTION, NO_NAME_SERVER */
   constructor(private readonly options: SimpleConsumerOptions) {
     super(options, simpleOptions);
-    this.data = consumerDataOf(options, 'CONSUME_POP', this.session.host.clock.wallMs());
-    this.heartbeats = new HeartbeatSender(this.session, { consumer: this.data });
+    this.requests = new PopRequests(this.session, options);
+    this.receipts = new Receipts(this.session, options);
     this.failed = new FailedMessages(this.session, options);
     this.lateAcks = new LateAcks(this.session, options);
-    this.subscriptionCheck = new SubscriptionCheck(this.session, this.data);
-    this.subscription = this.data.subscriptionDataSet[0] as SubscriptionData;
-    this.matches = tagMatcher(this.subscription);
-    if (options.from === 'last') {
-      this.startOffsets = new PopStartOffsets(this.session, this.heartbeats, options, this.subscription);
-    }
   }
 
   /**
@@ -100,7 +59,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
    */
   start(): Promise<void> {
     return this.track(async () => {
-      this.starting ??= verifySubscriptions(this.session, this.heartbeats, this.data).finally(() => {
+      this.starting ??= this.requests.verify().finally(() => {
         this.starting = undefined;
       });
       await this.starting;
@@ -116,7 +75,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
   receive(options: ReceiveOptions = {}): Promise<LeasedDelivery[]> {
     return this.track(async () => {
       validate('options', receiveOptions, options);
-      const { max = MAX_PER_REQUEST, timeoutMs = Infinity, signal } = options;
+      const { max = MAX_PER_POP, timeoutMs = Infinity, signal } = options;
       checkAborted(signal);
       const controller = new AbortController();
       const abort = (): void => controller.abort(signal?.reason);
@@ -124,7 +83,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
       this.receives.add(controller);
       try {
         return await this.poll(
-          Math.min(max, MAX_PER_REQUEST),
+          Math.min(max, MAX_PER_POP),
           this.session.host.clock.monotonicMs() + timeoutMs,
           controller.signal,
         );
@@ -144,27 +103,12 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
    */
   acknowledge(...messages: readonly LeasedDelivery[]): Promise<void> {
     return this.track(async () => {
-      const { group, topic } = this.options;
       const receipts = messages.map((message) => this.receiptOf(message));
-      for (const { bname, extraInfo } of receipts) this.lateAcks.check(bname, parsePopHandle(extraInfo) as PopHandle);
-      for (const brokerName of new Set(receipts.map(({ bname }) => bname))) {
-        for (const batch of inBatches(receipts.filter(({ bname }) => bname === brokerName))) {
-          const request =
-            batch.length === 1 && batch[0] !== undefined
-              ? Requests.AckMessage.request(batch[0])
-              : Requests.BatchAckMessage.request(
-                  {},
-                  {
-                    brokerName,
-                    acks: batchAcksOf(
-                      topic,
-                      group,
-                      batch.map(({ extraInfo }) => extraInfo),
-                    ),
-                  },
-                );
-          succeeded(await this.session.invokeMaster({ topic, brokerName }, request), 'acknowledging');
-        }
+      for (const { brokerName, handle } of receipts) {
+        this.lateAcks.check(brokerName, parsePopHandle(handle) as PopHandle);
+      }
+      for (const [brokerName, own] of Map.groupBy(receipts, (receipt) => receipt.brokerName)) {
+        await this.receipts.acknowledge(brokerName, own);
       }
     });
   }
@@ -177,33 +121,20 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
   extend(message: LeasedDelivery, invisibleMs: number): Promise<LeasedDelivery> {
     return this.track(async () => {
       validate('invisibleMs', retryDelay, invisibleMs);
-      const type = Requests.ChangeMessageInvisibleTime;
-      const receipt = this.receiptOf(message);
-      const request = type.request({ ...receipt, invisibleTime: Math.ceil(invisibleMs) });
-      const response = await this.session.invokeMaster(
-        { topic: this.options.topic, brokerName: receipt.bname },
-        request,
-      );
-      const { reviveQid: reviveQueueId, ...times } = type.response.header.of(succeeded(response, 'extending'));
-      this.lateAcks.issued(receipt.bname, times.popTime);
-      const next = {
-        ...(parsePopHandle(message.handle) as PopHandle),
-        ...times,
-        reviveQueueId,
-        startOffset: receipt.offset,
-      };
-      return { ...message, handle: formatPopHandle(next) };
+      const handle = await this.receipts.changeInvisibleTime(this.receiptOf(message), invisibleMs, false);
+      this.noteIssued({ brokerName: message.brokerName, handle });
+      return { ...message, handle };
     });
   }
 
   protected findProblems(): Promise<string[]> {
-    return connectionProblems(this.session, this.heartbeats, [this.options.topic]);
+    return this.requests.findProblems();
   }
 
   protected async drain(): Promise<void> {
     for (const receive of this.receives) receive.abort();
     await this.session.within(this.stopTimeoutMs, Promise.allSettled(this.pending));
-    await this.heartbeats.unregister();
+    await this.requests.unregister();
   }
 
   private async poll(max: number, deadlineMs: number, signal: AbortSignal): Promise<LeasedDelivery[]> {
@@ -215,7 +146,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
     for (;;) {
       const leftMs = Math.max(0, deadlineMs - session.host.clock.monotonicMs());
       try {
-        const messages = this.dropUnreadable(this.dropOtherTags(await this.popOnce(max, deadlineMs, signal)));
+        const messages = this.dropUnreadable(await this.popOnce(max, deadlineMs, signal));
         session.events.recovered('receiving');
         if (messages.length > 0 || leftMs === 0) return messages.map(deliveryOf);
       } catch (error) {
@@ -234,7 +165,7 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
 
   private async popOnce(maxMsgNums: number, deadlineMs: number, signal: AbortSignal): Promise<Popped[]> {
     const { session } = this;
-    const { group, topic, invisibleMs = 30_000, from } = this.options;
+    const { topic, invisibleMs = 30_000 } = this.options;
     const { clock, compression } = session.host;
 
     const route = await session.routes.of(topic);
@@ -242,51 +173,22 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
     const brokerName = brokerNames[this.roundRobin++ % brokerNames.length];
     if (brokerName === undefined) throw new ClientError('NO_ROUTE', `${topic} has no master now`);
 
-    const master = masterOf(route, brokerName) as string;
-    this.heartbeats.maintain(topic, master);
-    if (clock.monotonicMs() >= this.nextCheckMs) {
-      this.nextCheckMs = clock.monotonicMs() + SUBSCRIPTION_CHECK_MS;
-      // If the master is unavailable, the pop reports it.
-      this.subscriptionCheck.membersAt(master, topic).catch(() => {});
-    }
-    if (this.startOffsets !== undefined) {
-      await session.within(Infinity, this.startOffsets.ensure(route, brokerName), signal);
-    }
+    await this.requests.prepare(route, brokerName, signal);
 
     // Brokers are polled round-robin, so keep each poll short.
     const pollTime = Math.floor(
       Math.min(Math.max(0, deadlineMs - clock.monotonicMs()), brokerNames.length > 1 ? 1000 : MAX_POLL_MS),
     );
 
-    const request = Requests.PopMessage.request({
-      consumerGroup: group,
-      topic,
-      queueId: -1,
-      bname: brokerName,
-      maxMsgNums,
-      invisibleTime: invisibleMs,
-      pollTime,
-      bornTime: clock.wallMs(),
-      initMode: from === 'last' ? 1 : 0,
-      expType: this.subscription.expressionType,
-      exp: this.subscription.subString,
-      order: false,
-    });
+    const fields = { maxMsgNums, invisibleTime: invisibleMs, pollTime, bornTime: clock.wallMs() };
+    const call = { deadlineMs: clock.monotonicMs() + pollTime + REQUEST_TIMEOUT_MS, signal };
+    const popped = await this.requests.pop(brokerName, fields, call);
+    if (popped[0] !== undefined) this.noteIssued(popped[0]);
+    return popped.map(({ message, handle }) => unpack(Object.assign(message, { extra: { handle } }), compression));
+  }
 
-    const response = await session.invokeMaster({ topic, brokerName }, request, {
-      deadlineMs: clock.monotonicMs() + pollTime + REQUEST_TIMEOUT_MS,
-      attemptTimeoutMs: undefined,
-      signal,
-      onLateResponse: (sent, late) => this.release(brokerName, sent, late),
-    });
-    if (NO_MESSAGE_CODES.has(response.code)) return [];
-
-    const header = Requests.PopMessage.response.header.of(succeeded(response, `popping ${topic}`));
-    this.lateAcks.issued(brokerName, header.popTime);
-    const messages = decodeMessages(Requests.PopMessage.response.body.of(response));
-    return withHandles(messages, header, brokerName).map(({ message, handle, reconsumeTimes }) =>
-      unpack(Object.assign(message, { reconsumeTimes, brokerName, extra: { handle } }), compression),
-    );
+  private noteIssued({ brokerName, handle }: Receipt): void {
+    this.lateAcks.issued(brokerName, (parsePopHandle(handle) as PopHandle).popTime);
   }
 
   private dropUnreadable(messages: Popped[]): Popped[] {
@@ -300,44 +202,19 @@ export class SimpleConsumer extends Client<'error' | 'warning' | 'connect' | 'di
     return messages.filter((message) => !isCompressed(message));
   }
 
-  private dropOtherTags(messages: Popped[]): Popped[] {
-    const { matches } = this;
-    if (matches === undefined || messages.every(matches)) return messages;
-    // If this fails, they are redelivered and dropped again.
-    this.acknowledge(...messages.filter((message) => !matches(message)).map(deliveryOf)).catch(() => {});
-    return messages.filter(matches);
-  }
-
-  /** Best effort: otherwise the messages reappear after their invisible time. */
-  private release(brokerName: string, request: OutgoingRequest, response: RemotingCommand): void {
-    const { topic } = this.options;
-    releasePopped(request, response, brokerName, (one) => this.session.invokeMaster({ topic, brokerName }, one)).catch(
-      () => {},
-    );
-  }
-
   /** @throws ClientError BAD_OPTION if the handle is invalid or belongs to another topic */
-  private receiptOf(message: LeasedDelivery) {
+  private receiptOf(message: LeasedDelivery): Receipt {
     const extraInfo = String(message?.handle);
-    const handle = parsePopHandle(extraInfo);
-    if (handle?.queueOffset === undefined) {
+    if (parsePopHandle(extraInfo)?.queueOffset === undefined) {
       throw new ClientError('BAD_OPTION', `"${extraInfo}" is not a valid receipt handle`, {
         hint: 'pass messages from receive as separate arguments: acknowledge(...messages)',
       });
     }
-    const { group: consumerGroup, topic } = this.options;
+    const { topic } = this.options;
     // Retries and dead letters report their original topic.
     if ((message.topic ?? topic) !== topic && !topic.startsWith('%')) {
       throw new ClientError('BAD_OPTION', `the message is from the topic ${message.topic}, not ${topic}`);
     }
-    const { queueId, queueOffset: offset, retry } = handle;
-    return {
-      consumerGroup,
-      topic: markedTopic(topic, consumerGroup, retry),
-      queueId,
-      offset,
-      extraInfo,
-      bname: message.brokerName,
-    };
+    return { brokerName: message.brokerName, handle: extraInfo };
   }
 }

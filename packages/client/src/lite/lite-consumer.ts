@@ -1,19 +1,20 @@
-import { LiteSubscriptions, canRead, type TopicRoute, type InvokeBroker } from '@batonmq/cluster-client';
+import { LiteSubscriptions, type TopicRoute, type InvokeBroker } from '@batonmq/cluster-client';
 import type { Cancel } from '@batonmq/host';
-import { Requests, poppedLiteMessages, releasePopped } from '@batonmq/protocol';
-import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
+import { Requests, poppedLiteMessages } from '@batonmq/protocol';
+import { ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import * as v from 'valibot';
-import { FailedMessages } from '../consumer/failed-messages';
-import { callSettingsOf } from '../consumer/handler-call';
 import { DEFAULT_BUFFERED_BYTES } from '../consumer/options';
 import { succeeded } from '../errors';
+import { batchContextOf, type BatchContext } from '../leases/batch-context';
+import { BrokerPolls, type Poll } from '../leases/broker-polls';
+import { LeasedBatch, type Leased } from '../leases/leased-batch';
+import { MAX_PER_POP } from '../leases/options';
+import { Slots, type Reservation } from '../leases/slots';
 import { Client } from '../session/client';
-import { isPermanent } from '../session/events';
 import { HeartbeatSender } from '../session/heartbeat-sender';
 import { REQUEST_TIMEOUT_MS } from '../session/session';
 import { connectionProblems } from '../session/status';
 import { liteTopicName, validate } from '../validation';
-import { LiteBatch, type BatchContext, type Leased } from './lite-batch';
 import {
   liteOptions,
   offsetOptionOf,
@@ -25,12 +26,9 @@ import {
 
 const { PopLiteMessage } = Requests;
 
-const MAX_PER_REQUEST = 32;
 const POLL_MS = 10_000;
 /** As in RocketMQ's clients. */
 const REGISTER_MS = 30_000;
-const RETRY_MS = 100;
-const PERMANENT_RETRY_MS = 3000;
 
 /**
  * Consumes lite topics of one parent topic: each in order, and different ones concurrently. Subscriptions can change at
@@ -41,44 +39,36 @@ const PERMANENT_RETRY_MS = 3000;
  * await consumer.start();
  * await consumer.subscribe('session-42');
  */
-export class LiteConsumer extends Client<'error' | 'warning' | 'connect' | 'disconnect' | 'deadLetter' | 'evicted'> {
+export class LiteConsumer<T = undefined> extends Client<
+  'error' | 'warning' | 'connect' | 'disconnect' | 'deadLetter' | 'evicted'
+> {
   private readonly subscriptions: LiteSubscriptions;
   private readonly context: BatchContext;
   /** Only for `status`: a lite consumer registers through its subscriptions. */
   private readonly heartbeats = new HeartbeatSender(this.session, {});
   /** The latest batch of each lite topic that is being handled. */
-  private readonly batches = new Map<string, { readonly batch: LiteBatch; readonly done: Promise<void> }>();
+  private readonly batches = new Map<string, { readonly batch: LeasedBatch; readonly done: Promise<void> }>();
   /** For each pop in flight: the lite topics whose subscription has ended or moved since it was sent. */
-  private readonly polls = new Set<Set<string>>();
-  private readonly polledBrokers = new Set<string>();
-  private readonly onBatchDone: (() => void)[] = [];
-  private readonly aborted = new AbortController();
+  private readonly pops = new Set<Set<string>>();
+  private readonly slots: Slots;
+  private readonly polls: BrokerPolls;
   private cleanUps: Cancel[] = [];
   private starting: Promise<void> | undefined;
   private attempts = 0;
 
   /** @throws ClientError BAD_OPTION, NO_NAME_SERVER */
   constructor(
-    private readonly options: LiteConsumerOptions,
-    handler: LiteHandler,
+    private readonly options: LiteConsumerOptions<T>,
+    handler: LiteHandler<T>,
   ) {
     super(options, liteOptions);
     validate('handler', v.function(), handler);
 
     const { session } = this;
-    const { group, topic, invisibleMs = 10_000, maxRetries = 16 } = options;
-    const failures = new FailedMessages(session, { ...options, maxRetries, ordered: true });
-    this.context = {
-      session,
-      failures,
-      handler,
-      group,
-      topic,
-      invisibleMs,
-      maxRetries,
-      calls: callSettingsOf(session, options),
-      onSlotFreed: () => this.resumePolls(),
-    };
+    const { group, topic, concurrency = 100 } = options;
+    this.context = batchContextOf(session, { ...options, ordered: true }, handler as BatchContext['handler']);
+    this.slots = new Slots(session.host.timers, concurrency, () => this.hasMemory());
+    this.polls = new BrokerPolls(session, topic, (brokerName) => [this.pollOf(brokerName)]);
 
     this.subscriptions = new LiteSubscriptions({ clientId: session.clientId, group, topic });
     session.remoting.handle(Requests.NotifyUnsubscribeLite, ({ header: { liteTopic } }) => {
@@ -136,13 +126,14 @@ export class LiteConsumer extends Client<'error' | 'warning' | 'connect' | 'disc
   }
 
   protected async findProblems(): Promise<string[]> {
-    if (this.polledBrokers.size === 0) return ['the consumer has not started'];
+    if (!this.polls.hasStarted) return ['the consumer has not started'];
     return connectionProblems(this.session, this.heartbeats, [this.options.topic]);
   }
 
   protected async drain(): Promise<void> {
     const { session } = this;
-    this.aborted.abort();
+    void this.polls.stop();
+    this.slots.close();
     for (const cleanUp of this.cleanUps) cleanUp();
     for (const { batch } of this.batches.values()) batch.isInterrupted = true;
     const running = [...this.pending, ...[...this.batches.values()].map(({ done }) => done)];
@@ -171,10 +162,10 @@ export class LiteConsumer extends Client<'error' | 'warning' | 'connect' | 'disc
     const route = await this.route();
     await this.subscriptions.register(route, this.invoke);
     if (this.isStopping) return;
-    this.pollAll(route);
+    this.polls.follow(route);
     const repeat = async (): Promise<void> => {
       const current = await this.session.routes.refresh(this.options.topic).catch(() => this.route());
-      this.pollAll(current);
+      this.polls.follow(current);
       await this.subscriptions.register(current, this.invoke);
       events.recovered('registering');
     };
@@ -185,111 +176,106 @@ export class LiteConsumer extends Client<'error' | 'warning' | 'connect' | 'disc
     this.cleanUps = [cancel, host.keepAlive?.() ?? (() => {})];
   }
 
-  private pollAll({ queues }: TopicRoute): void {
-    for (const { brokerName } of queues.filter(canRead)) {
-      if (!this.polledBrokers.has(brokerName)) void this.poll(brokerName);
-    }
-  }
-
   /**
-   * Runs until the consumer stops. A broker without a master can be missing from the route, so that does not end it.
+   * A long poll reserves no slots, because it would keep them from the other replica groups. If those have taken the
+   * slots when its response arrives, the replica group gets its turn with pops that do reserve them, and do not wait.
    */
-  private async poll(brokerName: string): Promise<void> {
-    const { session } = this;
-    const operation = `receiving from ${brokerName}`;
-    this.polledBrokers.add(brokerName);
+  private pollOf(brokerName: string): Poll {
     // It changes only after a response, so that a retry gets the messages of a lost one.
     let attempt = ++this.attempts;
-    while (!this.isStopping) {
-      try {
-        if (this.isFull()) {
-          await new Promise<void>((resolve) => this.onBatchDone.push(resolve));
-        } else {
-          await this.pop(brokerName, `${session.clientId}-${attempt}`);
-          attempt = ++this.attempts;
-        }
-        session.events.recovered(operation);
-      } catch (error) {
-        if (this.isStopping) return;
-        session.events.failed(operation, error);
-        await session.pause(isPermanent(error) ? PERMANENT_RETRY_MS : RETRY_MS);
-        await session.routes.refresh(this.options.topic).catch(() => {});
-      }
-    }
+    let needsTurn = false;
+
+    return async () => {
+      // Each message can be of another lite topic, and so need a slot.
+      const reservation = await this.slots.reserve(MAX_PER_POP);
+      const pollTime = needsTurn ? 0 : POLL_MS;
+      if (!needsTurn) reservation.release();
+      needsTurn = false;
+      const attemptId = `${this.session.clientId}-${attempt}`;
+      const outcome = await this.pop(brokerName, attemptId, pollTime, reservation).finally(reservation.release);
+      needsTurn = outcome === 'surplus' || (pollTime === 0 && outcome === 'started');
+      attempt = ++this.attempts;
+    };
   }
 
-  private isFull(): boolean {
-    const { concurrency = 100, maxBufferedBytes = DEFAULT_BUFFERED_BYTES } = this.options;
+  private hasMemory(): boolean {
+    const { maxBufferedBytes = DEFAULT_BUFFERED_BYTES } = this.options;
     const active = [...this.batches.values()].filter(({ batch }) => !batch.hasTimedOut);
-    const bytes = active.reduce((sum, { batch }) => sum + Math.min(batch.bytes, maxBufferedBytes / 4), 0);
-    return active.length >= concurrency || bytes >= maxBufferedBytes;
+    return active.reduce((sum, { batch }) => sum + Math.min(batch.bytes, maxBufferedBytes / 4), 0) < maxBufferedBytes;
   }
 
-  private resumePolls(): void {
-    for (const resume of this.onBatchDone.splice(0)) resume();
-  }
-
-  private async pop(brokerName: string, attemptId: string): Promise<void> {
-    const { session, group, topic, invisibleMs } = this.context;
+  private async pop(
+    brokerName: string,
+    attemptId: string,
+    pollTime: number,
+    reservation: Reservation,
+  ): Promise<'empty' | 'started' | 'surplus'> {
+    const { session, receipts, group, topic, invisibleMs } = this.context;
     const request = PopLiteMessage.request({
       clientId: session.clientId,
       consumerGroup: group,
       topic,
       bname: brokerName,
       attemptId,
-      maxMsgNum: MAX_PER_REQUEST,
+      maxMsgNum: reservation.count,
       invisibleTime: invisibleMs,
-      pollTime: POLL_MS,
+      pollTime,
       bornTime: 0,
       hasSubscriptions: true,
     });
     const interrupted = new Set<string>();
-    this.polls.add(interrupted);
+    this.pops.add(interrupted);
     try {
       const response = await session.invokeMaster({ topic, brokerName }, request, {
-        deadlineMs: session.host.clock.monotonicMs() + POLL_MS + REQUEST_TIMEOUT_MS,
+        deadlineMs: session.host.clock.monotonicMs() + pollTime + REQUEST_TIMEOUT_MS,
         attemptTimeoutMs: undefined,
-        signal: this.aborted.signal,
-        onLateResponse: (sent, late) => this.release(brokerName, sent, late),
+        signal: this.polls.signal,
+        onLateResponse: (sent, late) => receipts.releaseLate(brokerName, sent, late),
       });
+      reservation.release();
       if (PopLiteMessage.response.header.field(response, 'needsSubscriptions')) {
         await this.subscriptions.register(await this.route(), this.invoke, [brokerName]);
-      } else if (response.code !== ResponseCode.POLLING_TIMEOUT) {
-        this.dispatch(succeeded(response, `popping ${topic}`), brokerName, interrupted);
+        return 'empty';
       }
+      if (response.code === ResponseCode.POLLING_TIMEOUT) return 'empty';
+      return this.dispatch(succeeded(response, `popping ${topic}`), brokerName, interrupted);
     } finally {
-      this.polls.delete(interrupted);
+      this.pops.delete(interrupted);
     }
   }
 
-  private dispatch(response: RemotingCommand, brokerName: string, interrupted: ReadonlySet<string>): void {
+  /** @returns `surplus` if it has returned a lite topic for lack of a slot */
+  private dispatch(
+    response: RemotingCommand,
+    brokerName: string,
+    interrupted: ReadonlySet<string>,
+  ): 'started' | 'surplus' {
     const byLiteTopic = new Map<string, Leased[]>();
     for (const { message, handle, reconsumeTimes, liteTopic } of poppedLiteMessages(response, brokerName)) {
-      const stored = { ...message, reconsumeTimes, brokerName, liteTopic };
-      byLiteTopic.set(liteTopic, [...(byLiteTopic.get(liteTopic) ?? []), { message: stored, handle }]);
+      const stored = { ...message, reconsumeTimes, brokerName, extra: { liteTopic } };
+      byLiteTopic.getOrInsertComputed(liteTopic, () => []).push({ message: stored, brokerName, handle, liteTopic });
     }
+
+    let hasSurplus = false;
     for (const [liteTopic, leased] of byLiteTopic) {
-      const batch = new LiteBatch(this.context, leased);
-      batch.isInterrupted = this.isStopping || interrupted.has(liteTopic);
+      const batch = new LeasedBatch(this.context, leased, this.slots.take());
+      hasSurplus ||= !batch.hasSlot;
+      batch.isInterrupted ||= this.isStopping || interrupted.has(liteTopic);
       // A broker delivers the next batch only when the previous one has ended there.
       const previous = this.batches.get(liteTopic);
       previous?.batch.abort('QUEUE_LOST', `the broker has delivered ${liteTopic} again`);
       const done = batch.run(previous?.done).then(() => {
         if (this.batches.get(liteTopic)?.batch === batch) this.batches.delete(liteTopic);
-        this.resumePolls();
+        this.slots.recheck();
       });
       this.batches.set(liteTopic, { batch, done });
     }
+    return hasSurplus ? 'surplus' : 'started';
   }
 
   private interrupt(liteTopic: string): void {
-    for (const interrupted of this.polls) interrupted.add(liteTopic);
+    for (const interrupted of this.pops) interrupted.add(liteTopic);
     const { batch } = this.batches.get(liteTopic) ?? {};
     if (batch !== undefined) batch.isInterrupted = true;
-  }
-
-  /** Best effort: otherwise the messages reappear after their invisible time. */
-  private release(brokerName: string, request: OutgoingRequest, response: RemotingCommand): void {
-    releasePopped(request, response, brokerName, (one) => this.invoke(brokerName, one)).catch(() => {});
   }
 }

@@ -22,6 +22,7 @@ export abstract class Client<Event extends keyof ClientEvents = 'error' | 'warni
    */
   protected readonly pending = new InFlight<Promise<unknown>>();
   private releaseProcess: Cancel | undefined;
+  private startup: Promise<void> | undefined;
   private stopping: Promise<void> | undefined;
 
   protected constructor(options: ClientOptions, schema: v.GenericSchema) {
@@ -30,25 +31,27 @@ export abstract class Client<Event extends keyof ClientEvents = 'error' | 'warni
     this.stopTimeoutMs = options.stopTimeoutMs ?? 10_000;
   }
 
+  // TypeScript can call a generic method on a union of clients only if its type parameter is the same in all of them.
+
   /** Adds an event listener; see {@link ClientEvents}. */
-  on<E extends Event>(event: E, listener: Listener<E>): this {
-    return this.listen(event, listener, 'always');
+  on<E extends keyof ClientEvents>(event: E & Event, listener: Listener<E>): this {
+    return this.listen<E>(event, listener, 'always');
   }
 
   /** Adds a listener for the next event only. */
-  once<E extends Event>(event: E, listener: Listener<E>): this {
-    return this.listen(event, listener, 'once');
+  once<E extends keyof ClientEvents>(event: E & Event, listener: Listener<E>): this {
+    return this.listen<E>(event, listener, 'once');
   }
 
   /** Removes an event listener. */
-  off<E extends Event>(event: E, listener: Listener<E>): this {
-    this.session.events.listenersOf(event).delete(listener);
+  off<E extends keyof ClientEvents>(event: E & Event, listener: Listener<E>): this {
+    this.session.events.listenersOf<E>(event).delete(listener);
     return this;
   }
 
   /** The same as `off`. The function `once` of `node:events` calls it. */
-  removeListener<E extends Event>(event: E, listener: Listener<E>): this {
-    return this.off(event, listener);
+  removeListener<E extends keyof ClientEvents>(event: E & Event, listener: Listener<E>): this {
+    return this.off<E>(event, listener);
   }
 
   /**
@@ -86,7 +89,7 @@ export abstract class Client<Event extends keyof ClientEvents = 'error' | 'warni
     return this.stop();
   }
 
-  private listen<E extends Event>(event: E, listener: Listener<E>, repetition: 'once' | 'always'): this {
+  private listen<E extends keyof ClientEvents>(event: E, listener: Listener<E>, repetition: 'once' | 'always'): this {
     validate('event', eventName, event);
     validate('listener', v.function(), listener);
     this.session.events.listenersOf(event).set(listener, repetition);
@@ -101,6 +104,22 @@ export abstract class Client<Event extends keyof ClientEvents = 'error' | 'warni
 
   protected get isStopping(): boolean {
     return this.stopping !== undefined;
+  }
+
+  /**
+   * Calls `begin` only the first time, and stops the client if it fails.
+   * @internal
+   */
+  protected async startOnce(begin: () => Promise<void>): Promise<void> {
+    try {
+      await this.track(() => {
+        this.startup ??= begin();
+        return this.startup;
+      });
+    } catch (error) {
+      await this.stop();
+      throw error;
+    }
   }
 
   /** Runs a public call, or rejects with STOPPED. */

@@ -37,7 +37,7 @@ export const clientPush: Workload = {
       if (number % 3 === 0) throw new Error('handler failure (simulated)');
       await (number % 3 === 1 ? new Promise(() => {}) : sleep(options.host.timers, 2 * HANDLER_TIMEOUT_MS));
     }).start();
-    produceWithClient(topic);
+    produce(topic);
   },
 };
 
@@ -80,7 +80,7 @@ export const clientOrdered: Workload = {
     await new Consumer({ ...options, from: 'first', broadcast: true }, ({ body }) =>
       model.commit(model.deliver(body)),
     ).start();
-    produceWithClient(topic, keyOf);
+    produce(topic, keyOf);
   },
 };
 
@@ -106,7 +106,7 @@ export const clientPolling: Workload = {
         void context.attempt(worker.acknowledge(message).then(() => model.commit(consumption)));
       }
     });
-    produceWithClient(topic);
+    produce(topic);
   },
 };
 
@@ -116,7 +116,7 @@ async function subscribe(topic: TestTopic, role: string) {
   return { options, model: role === 'simple' ? topic.model.subscribe(group) : topic.model.subscribeByPull(group) };
 }
 
-export function produceWithClient(topic: TestTopic, keyOf?: (message: ModelMessage) => string): void {
+export function produce(topic: TestTopic, keyOf?: (message: ModelMessage) => string): void {
   const { context } = topic;
   const producer = new Producer(context.clientOptions('producer', topic.producer));
   context.produce(200, async () => {

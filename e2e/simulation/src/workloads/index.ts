@@ -28,6 +28,7 @@ import { topics } from './topics';
 import { traces } from './traces';
 import { transactions } from './transactions';
 import { users } from './users';
+import { worker } from './worker';
 import type { Workload } from './workload';
 
 /** Each seed draws a subset of these. */
@@ -59,6 +60,7 @@ export const workloads: readonly Workload[] = [
   clientPush,
   clientOrdered,
   clientPolling,
+  worker,
   topics,
   groups,
   users,

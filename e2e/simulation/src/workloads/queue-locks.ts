@@ -3,7 +3,7 @@ import type { Host } from '@batonmq/host';
 import { sleep } from '@batonmq/host/internals';
 import { BROKER_NAME } from '@batonmq/testing';
 import { TestTopic } from '../clients/test-topic';
-import { produceWithClient } from './client';
+import { produce } from './client';
 import type { Workload } from './workload';
 
 const WORKERS = ['worker-1', 'worker-2'];
@@ -86,6 +86,6 @@ export const queueLocks: Workload = {
       if (kind === 'unnoticed reset') cluster.master?.machine.resetConnections([worker.machine.name]);
       await context.sleep(stallMs);
     });
-    produceWithClient(topic);
+    produce(topic);
   },
 };

@@ -7,7 +7,7 @@ import { stableExports } from '../support/stable-exports.mjs';
 const read = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
 const SPRING = 'e2e/programs/java/spring-boot-starter-2.3.6';
 const SOURCES = {
-  ts: read('e2e/suites/examples/shop.ts') + read('e2e/suites/examples/service.ts'),
+  ts: ['shop', 'service', 'recipes'].map((name) => read(`e2e/suites/examples/${name}.ts`)).join(''),
   java: read(`${SPRING}/batonmq/e2e/Shop.java`),
   properties: read(`${SPRING}/shop.properties`),
   xml: read(`${SPRING}/pom.xml`),

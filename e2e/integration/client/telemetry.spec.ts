@@ -1,4 +1,4 @@
-import { BatchConsumer, Producer } from '@batonmq/client';
+import { BatchConsumer, Producer, Worker } from '@batonmq/client';
 import * as telemetry from '@opentelemetry/api';
 import { W3CTraceContextPropagator } from '@opentelemetry/core';
 import {
@@ -45,6 +45,23 @@ it('one trace leads from the caller through the send and the handler to the call
   expect(chain.slice(1, 3).map(({ kind, attributes }) => [kind, attributes])).toEqual([
     [telemetry.SpanKind.PRODUCER, attributesOf('send')],
     [telemetry.SpanKind.CONSUMER, { ...attributesOf('process'), 'messaging.consumer.group.name': 'billing' }],
+  ]);
+});
+
+it("each attempt of a job continues the sender's trace", async () => {
+  const { client, member, run, until } = await clientFixture();
+  await run(new Producer({ ...client, telemetry }).send(order));
+  const worker = new Worker({ ...member, telemetry, retryDelayMs: 0 }, ({ attempt }) => {
+    if (attempt === 1) throw new Error('not yet');
+  });
+  await run(worker.on('error', () => {}).start());
+  await until(() => spansOf('process orders').length === 2);
+  const { spanId } = spansOf('send orders')[0]!.spanContext();
+  expect(
+    spansOf('process orders').map(({ parentSpanContext, status }) => [parentSpanContext?.spanId, status.code]),
+  ).toEqual([
+    [spanId, telemetry.SpanStatusCode.ERROR],
+    [spanId, telemetry.SpanStatusCode.UNSET],
   ]);
 });
 

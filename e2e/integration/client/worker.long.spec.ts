@@ -1,7 +1,10 @@
-import { NonRetryableError, RetryLaterError, SuspendError, Worker, type Delivery } from '@batonmq/client';
+import { NonRetryableError, Producer, RetryLaterError, SuspendError, Worker, type Delivery } from '@batonmq/client';
+import { sleep as sleepOn } from '@batonmq/host/internals';
 import { RequestCode } from '@batonmq/remoting';
 import { z } from 'zod';
 import { abortCodeOf, never, text } from '../support/client-fixture';
+import { A, B, RelayedCluster } from '../support/relayed-cluster';
+import { settle } from '../support/traffic';
 import { workerFixture } from './worker-fixture';
 
 const numbers = (length: number) => Array.from({ length }, (_, index) => String(index));
@@ -113,6 +116,20 @@ describe('a long job', () => {
     expect([starts, signals[0]?.aborted]).toEqual([['first long 1'], false]);
     await send('next');
     await until(() => starts.length === 2);
+  });
+
+  it.each(['master', 'slave'])('runs once whenever its renewal is due, if the %s loses power', async (role) => {
+    const { cluster, send, work, starts, sleep, codes } = await workerFixture({ brokers: 2, pace: 'default' });
+    await work('first', { concurrency: 40 }, () => sleep(40_000));
+    for (const body of numbers(20)) {
+      await send(body);
+      await cluster.world.run(167);
+    }
+    await cluster.world.run(2000);
+    const { name } = cluster.brokers.find((broker) => (broker === cluster.master) === (role === 'master'))!;
+    cluster.crash(name, { silent: true });
+    await cluster.world.run(60_000);
+    expect([starts.length, codes]).toEqual([20, []]);
   });
 
   it('moves on within 15 s when its worker is killed', async () => {
@@ -271,6 +288,30 @@ it('takes only the jobs of its subscription, from its start position', async () 
   for (const tags of ['other', 'BB', 'Aa']) await send(tags);
   await cluster.world.run(30_000);
   expect(starts).toEqual(['one Aa 1']);
+});
+
+it('works through a proxy', async () => {
+  const { cluster, proxy } = await RelayedCluster.start();
+  const client = { host: cluster.client('worker'), nameServers: proxy.nameServer };
+  const starts: string[] = [];
+  const worker = new Worker({ ...client, group: 'billing', topic: 'Orders', concurrency: 10, maxRetries: 1 }, (job) => {
+    starts.push(`${text(job)} ${job.brokerName}`);
+    if (text(job) === 'fails') throw new RetryLaterError(1000);
+    return sleepOn(client.host.timers, text(job) === 'long' ? 20_000 : 0);
+  });
+  const dead: string[] = [];
+  worker.on('error', () => {}).on('deadLetter', ({ message }) => dead.push(text(message)));
+  await settle(cluster, worker.start());
+  await cluster.world.run(500);
+
+  const producer = new Producer(client);
+  const bodies = ['a', 'b', 'long', 'fails'];
+  for (const brokerName of [A, B]) {
+    await settle(cluster, producer.sendBatch(bodies.map((body) => ({ topic: 'Orders', brokerName, body }))));
+  }
+  await cluster.world.run(60_000);
+  const expected = [A, B].flatMap((brokerName) => [...bodies, 'fails'].map((body) => `${body} ${brokerName}`));
+  expect([starts.sort(), dead]).toEqual([expected.sort(), ['fails', 'fails']]);
 });
 
 it('waits for a topic that does not exist yet', async () => {

@@ -234,6 +234,26 @@ const mutants: readonly Mutant<BrokerCore>[] = [
     mutate: ({ putHooks }) => putHooks.addStamp((properties) => properties.replace('+', '-')),
     detectedBy: /^recall: .* received cancelled message/,
   },
+  {
+    name: 'a job that is returned loses an attempt',
+    script: { workloads: ['worker'], rounds: [round(3000)] },
+    mutate: ({ requests }) =>
+      requests.intercept(({ code, extFields }) => {
+        if (code === Requests.ChangeMessageInvisibleTime.code) Object.assign(extFields, { suspend: 'false' });
+        return undefined;
+      }),
+    detectedBy: /^worker: .* has attempt 2 instead of 1/,
+  },
+  {
+    name: "a job's lease ends although it was renewed",
+    script: { workloads: ['worker'], rounds: [round(3000)] },
+    mutate: ({ requests }) =>
+      requests.intercept(({ code, extFields }) => {
+        if (code === Requests.ChangeMessageInvisibleTime.code) Object.assign(extFields, { invisibleTime: '0' });
+        return undefined;
+      }),
+    detectedBy: /^worker: .* again: duplicate/,
+  },
 ];
 
 itDetects({

@@ -65,9 +65,9 @@ it('redrives to the gRPC consumers of the group, and to no other group', async (
 
 it('keeps a letter that no present consumer would get', async () => {
   const { join, redrive, makeOrdered, count } = await withDeadLetter();
-  await expect(redrive()).rejects.toThrow('no push consumer or gRPC consumer');
+  await expect(redrive()).rejects.toThrow('no push consumer, worker or gRPC consumer');
   await join('refunded');
-  await expect(redrive()).rejects.toThrow(/no gRPC consumer of billing subscribes.*-i id -t/s);
+  await expect(redrive()).rejects.toThrow(/no worker or gRPC consumer of billing subscribes.*-i id -t/s);
   await makeOrdered();
   await join('*');
   await expect(redrive()).rejects.toThrow('is ordered');

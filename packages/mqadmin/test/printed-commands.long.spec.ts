@@ -120,7 +120,7 @@ it('the commands of isDrained deliver, save and give up what would be lost', asy
   await run('updateTopic -c DefaultCluster -t unread -r 1 -w 1');
   await run('sendMessage -t unread -p hello');
   expect(await follow((await run(`isDrained -b ${master}`)).text)).toEqual([
-    ['redriveDeadLetters', 2, saying('no push consumer or gRPC consumer of billing')],
+    ['redriveDeadLetters', 2, saying('no push consumer, worker or gRPC consumer of billing')],
     ['exportDeadLetters', 0, saying('"body":"order"')],
     ['giveUpMessages', 0, saying('gave up the letters of %DLQ%billing')],
     ['giveUpMessages', 0, saying('gave up the messages of unread')],

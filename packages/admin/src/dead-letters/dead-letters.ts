@@ -100,7 +100,7 @@ export class DeadLetterAdmin {
   }
 
   /**
-   * Delivers dead letters again. For gRPC and lite consumers a message starts with its first attempt. For others it
+   * Delivers dead letters again. For consumers that pop, a message starts with its first attempt. For others it
    * keeps its count: if that exceeds `maxRetries`, it gets one more attempt.
    * @returns the number of messages
    * @throws ClientError BAD_OPTION if no `topic` is given and no online member would get the next message, which then

@@ -74,7 +74,7 @@ export const toGroup = (
       const retryQueue = { topic: RETRY_PREFIX + group, brokerName, queueId: 0 };
       const isRead =
         isPush(members) && (await new BrokerOffsetStore(session, group).load(address, retryQueue)) !== undefined;
-      const problem = `no push consumer or gRPC consumer of ${group} reads its retries on ${brokerName}`;
+      const problem = `no push consumer, worker or gRPC consumer of ${group} reads its retries on ${brokerName}`;
       return { send, refusal: isRead ? undefined : refusalOf(letters[0], () => problem) };
     }
 
@@ -86,7 +86,8 @@ export const toGroup = (
     });
     const refusal = refusalOf(
       letters[accepted.indexOf(false)],
-      (letter) => `no gRPC consumer of ${group} subscribes to message ${letter.messageId} of ${topicOf(letter)}`,
+      (letter) =>
+        `no worker or gRPC consumer of ${group} subscribes to message ${letter.messageId} of ${topicOf(letter)}`,
     );
     return { send, refusal };
   };

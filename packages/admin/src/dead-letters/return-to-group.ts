@@ -7,7 +7,7 @@ import type { DeadLetter } from './selection';
 
 /**
  * Copies letters of one queue to the retries of their group.
- * @param popTopicOf the topic with which gRPC members pop a letter; undefined if push consumers pull it
+ * @param popTopicOf the topic with which members pop a letter; undefined if push consumers pull it
  * @throws ClientError REQUEST_FAILED
  */
 export async function returnToGroup(

@@ -37,7 +37,7 @@ interface Known {
 export class KeyRoutes {
   private readonly known = new LRUCache<string, Known>({ maxSize: MAX_TOPICS, sizeCalculation: () => 1 });
   private cancel: Cancel | undefined;
-  private checking: Promise<void> | undefined;
+  private isChecking = false;
   private isStopped = false;
 
   constructor(
@@ -59,7 +59,7 @@ export class KeyRoutes {
     return this.remember(topic, route, missing);
   }
 
-  /** Why a send to this group cannot succeed, if the reason is that it is missing. @param sender "producer" or "proxy" */
+  /** Why sends to this group fail, if it is missing. @param sender "producer" or "proxy" */
   problemOf(topic: string, brokerName: string, sender: string): { text: string; hint: string } | undefined {
     if (!this.known.peek(topic)?.missing.some(({ queues }) => queues.brokerName === brokerName)) return undefined;
     return {
@@ -82,11 +82,13 @@ export class KeyRoutes {
   }
 
   private beginCheck(): void {
+    if (this.isChecking) return;
+    this.isChecking = true;
     // While the name servers fail, nothing is known to have changed, and the next check asks again.
-    this.checking ??= this.check()
+    void this.check()
       .catch(() => {})
       .finally(() => {
-        this.checking = undefined;
+        this.isChecking = false;
       });
   }
 

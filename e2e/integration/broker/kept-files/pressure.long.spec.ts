@@ -142,7 +142,7 @@ it.each(['dropped', 'moved'])('a %s checkpoint does not undo a reset at a failov
 
   // A checkpoint that is almost due, or that the table of pops has no room for, is moved as it is.
   if (fate === 'moved')
-    jest.spyOn(UnackedMessages.prototype, 'offsetsOf').mockImplementation(({ offsets }) => [...offsets]);
+    {jest.spyOn(UnackedMessages.prototype, 'offsetsOf').mockImplementation(({ offsets }) => [...offsets]);}
   const { store } = at.slave().service!;
   at.fillTo(87);
   await at.until(() => store.minOffsetInQueue('rmq_sys_wheel_timer', 0) > 0);

@@ -137,7 +137,7 @@ export class GroupModel {
     const duplicates = consumption.deliveries++ - consumption.failures;
     const allowed = duplicates > 0 ? this.allowedDuplicates(consumption) : 0;
     if (duplicates > allowed && !this.hasCrashingConsumers)
-      fail(`again: duplicate ${duplicates}, but faults explain only ${allowed}`);
+      {fail(`again: duplicate ${duplicates}, but faults explain only ${allowed}`);}
     const { exposures } = consumption;
     if (exposures.at(-1)?.committedMs !== Infinity) exposures.push({ fromMs: context.now(), committedMs: Infinity });
     return consumption;

@@ -22,6 +22,7 @@ const DIGESTS = {
   [`${BROKER}/format-3-properties`]: '5849ddabc9c4cb36',
   [`${BROKER}/format-4`]: '45934e369d7bc92c',
   [`${BROKER}/format-4-kept`]: '7f09ccf70e51ba4b',
+  [`${BROKER}/format-4-lite`]: 'c46c2ed77336e142',
   [`${BROKER}/format-4-properties`]: '5fc5682e903110d4',
   [`${CONTROLLER}/format-1`]: 'ff5b34c5479cb5f5',
   [`${CONTROLLER}/format-1-2fa818a7`]: 'ffe6b6d02ecda009',

@@ -1,6 +1,6 @@
 import { UnackedMessages } from '@batonmq/broker/internals';
-import { SimpleConsumer } from '@batonmq/client';
-import { text } from '../../support/client-fixture';
+import { SimpleConsumer, Worker, type Delivery } from '@batonmq/client';
+import { never, text } from '../../support/client-fixture';
 import { allowErrorLogs } from '../../support/error-logs';
 import { KEPT, keepingDisk, type KeepingDisk } from './keeping-disk';
 
@@ -129,6 +129,24 @@ it.each([1, 2])('acknowledged pops with a long invisible time stop no send: %i b
   expect(await at.run(busy!.receive({ timeoutMs: 3000 }))).toEqual([]);
 });
 
+it('moves repeat no job whose lease is being renewed', async () => {
+  const at = await keepingDisk({ brokers: 1 });
+  await at.cluster.createTopic('reports', 1);
+  at.limitDisk(at.cluster.master!, 0.85, 20);
+  const attempts: number[] = [];
+  const long = ({ attempt }: Delivery) => attempts.push(attempt) && never();
+  await at.run(new Worker({ ...at.client, group: 'long', topic: 'reports', concurrency: 4 }, long).start());
+  await at.run(new Worker({ ...at.client, group: 'short', topic: 'audit', concurrency: 8 }, () => {}).start());
+  await at.record(1, { topic: 'reports' });
+
+  for (let round = 0; round < 100; round++) {
+    await at.record(8);
+    await at.pass(1000);
+  }
+  expect(at.master().store.log.minOffset()).toBeGreaterThan(0);
+  expect(attempts).toEqual([1]);
+});
+
 it.each(['dropped', 'moved'])('a %s checkpoint does not undo a reset at a failover', async (fate) => {
   const at = await keepingDisk();
   const bodies = await at.record(2);
@@ -140,9 +158,10 @@ it.each(['dropped', 'moved'])('a %s checkpoint does not undo a reset at a failov
   await at.catchUp();
   await at.pass();
 
-  // A checkpoint that is almost due, or that the table of pops has no room for, is moved as it is.
-  if (fate === 'moved')
-    {jest.spyOn(UnackedMessages.prototype, 'offsetsOf').mockImplementation(({ offsets }) => [...offsets]);}
+  // A checkpoint that the table of pops has no room for is moved as it is.
+  if (fate === 'moved') {
+    jest.spyOn(UnackedMessages.prototype, 'offsetsOf').mockImplementation(({ offsets }) => [...offsets]);
+  }
   const { store } = at.slave().service!;
   at.fillTo(87);
   await at.until(() => store.minOffsetInQueue('rmq_sys_wheel_timer', 0) > 0);

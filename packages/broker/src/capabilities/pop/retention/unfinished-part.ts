@@ -3,7 +3,7 @@ import type { UnackedMessages } from '../lag/unacked-messages';
 import { encodeCheckPoint } from '../records/check-point';
 import { decodeReviveRecord } from '../records/revive-message';
 
-/** A checkpoint leaves the timer a second before its acks, and then still needs them. */
+/** The checkpoint of an ack that is due so soon may have left the timer as it was, and then needs that ack. */
 const SOON_MS = 5000;
 
 /**
@@ -24,10 +24,12 @@ export function unfinishedPartOf(
   const { reviveTopic, unacked, wallMs } = context;
   const { properties } = record;
   if (propertyOf(properties, 'REAL_TOPIC') !== reviveTopic || !unacked.isComplete) return record;
-  if ((numberOf(properties, 'TIMER_OUT_MS') ?? 0) < wallMs + SOON_MS) return record;
 
   const { point, ack } = decodeReviveRecord(record);
-  if (point === undefined) return ack === undefined ? record : undefined;
+  if (point === undefined) {
+    const isDueSoon = (numberOf(properties, 'TIMER_OUT_MS') ?? 0) < wallMs + SOON_MS;
+    return ack === undefined || isDueSoon ? record : undefined;
+  }
   const offsets = unacked.offsetsOf(point);
   if (offsets.length === 0) return undefined;
   return { ...record, body: encodeCheckPoint({ ...point, offsets }) };

@@ -28,6 +28,7 @@ export class CheckpointScanner {
    * the lookups: a batch that started over each time would never end if the page cache cannot hold all that it needs.
    */
   private unresolved: (CheckpointTimes & { readonly point: CheckPoint })[] = [];
+  private batchSize = READ_RECORDS;
 
   constructor(
     private readonly store: MessageStore,
@@ -70,7 +71,11 @@ export class CheckpointScanner {
 
   private readBatch(onlyPoints: MessageFilter | undefined): void {
     const { store, topic, queueId } = this;
-    const found = store.scan(topic, queueId, this.position, READ_RECORDS, READ_BYTES, onlyPoints);
+    const count = this.batchSize;
+    // Stays if a load interrupts the scan. The page cache may be unable to hold a whole batch of scattered records.
+    this.batchSize = Math.ceil(count / 2);
+    const found = store.scan(topic, queueId, this.position, count, READ_BYTES, onlyPoints);
+    this.batchSize = Math.min(2 * count, READ_RECORDS);
     if (found.status === 'DAMAGED') throw new Error(`offset ${this.position} of ${topic} is damaged`);
     const messages = found.chunks.flatMap((bytes) =>
       Array.from(recordsOf(bytes), ({ at }) => decodeMessage(bytes, at)),

@@ -2,6 +2,9 @@ import type { Cancel } from '@batonmq/host';
 import type { Session } from '../session/session';
 import type { Receipt, Receipts } from './receipts';
 
+/** A lease then outlasts a failover that takes four fifths of it. */
+const RENEWALS_PER_LEASE = 5;
+
 /** What all leases of a consumer have in common. */
 export interface LeaseSettings {
   readonly session: Session;
@@ -33,11 +36,13 @@ export class Lease {
   /** Renews the lease until `stopRenewing`, or until it expires. */
   keepRenewing(onExpired: () => void): void {
     const { session, invisibleMs } = this.settings;
-    this.cancelRenewal = session.host.timers.every(invisibleMs / 3, () => {
-      if (session.stopped) return this.cancelRenewal?.();
-      if (!this.hasExpired) return this.renew();
-      this.cancelRenewal?.();
-      onExpired();
+    const { clock, timers } = session.host;
+    const delayMs = Math.min(invisibleMs / RENEWALS_PER_LEASE, Math.ceil(this.expiresMs - clock.monotonicMs()));
+    this.cancelRenewal = timers.after(delayMs, () => {
+      if (session.stopped) return;
+      if (this.hasExpired) return onExpired();
+      this.renew();
+      this.keepRenewing(onExpired);
     });
   }
 
@@ -56,8 +61,7 @@ export class Lease {
   private async extend(): Promise<void> {
     const { session, receipts, invisibleMs } = this.settings;
     const sentMs = session.host.clock.monotonicMs();
-    // A slow master gets no second attempt: each one that it stores has its own handle, and only the last would be
-    // acknowledged.
+    // A slow master gets no second attempt: RocketMQ's would keep a checkpoint for each, and redeliver the message.
     const call = { deadlineMs: this.expiresMs, attemptTimeoutMs: undefined };
     try {
       this.receipt.handle = await receipts.changeInvisibleTime(this.receipt, invisibleMs, false, call);

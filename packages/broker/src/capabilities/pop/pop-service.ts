@@ -308,7 +308,10 @@ export class PopService {
 
     const future = new FutureCheckpoints({ log, store, points, redelivery }, topic);
     const filter = compile('TAG', REVIVE_TAGS);
-    const recovery = new UnackedRecovery({ log, store, offsets, pendingTimers, redelivery, unacked, filter }, topic);
+    const recovery = new UnackedRecovery(
+      { log, store, offsets, pendingTimers, redelivery, unacked, points, filter },
+      topic,
+    );
 
     const timersPendingFrom = (logEnd: number): number | undefined => pendingTimers.earliestSlotMs(logEnd);
     const options = {

@@ -24,7 +24,7 @@ export class CheckpointWriter {
     private readonly buffer: CheckpointBuffer,
     private readonly put: PutRecord,
     private readonly counts: PopCounts,
-    private readonly unacked: Pick<UnackedMessages, 'add' | 'remove'>,
+    private readonly unacked: Pick<UnackedMessages, 'add' | 'remove' | 'renewalOf'>,
   ) {}
 
   /**
@@ -59,16 +59,26 @@ export class CheckpointWriter {
 
   /**
    * Writes the checkpoint for a changed invisible time, keyed so that the old handle can be resolved to the new one.
+   *
+   * A client that has lost the response repeats its request with the old handle, and will never acknowledge the
+   * checkpoint of its first attempt. So a renewal also ends the one before it.
+   * @param namedPopTime of the handle in the request, whose checkpoint the caller acknowledges
    */
-  putRenewal(point: CheckPoint, handle: PopHandle): number | string {
+  putRenewal(point: CheckPoint, handle: PopHandle, namedPopTime: number): number | string {
     const { topic, group, queueId, startOffset } = point;
+    const before = this.unacked.renewalOf(point, startOffset);
     const message = pointMessage(this.topic, handle.reviveQueueId, point, this.clock.wallMs());
     const key = renewalKey(topic, group, queueId, startOffset);
     const end = this.put({
       ...message,
       properties: `${message.properties}KEYS\u0001${key}\u0002POP_CK\u0001${formatPopHandle(handle)}\u0002`,
     });
-    if (typeof end === 'number') this.unacked.add(point, true);
+    if (typeof end === 'string') return end;
+
+    this.unacked.add(point, true);
+    if (before !== undefined && before.popTime !== namedPopTime && before.popTime !== point.popTime) {
+      this.ack({ ...point, popTime: before.popTime }, handle.reviveQueueId, before.dueMs);
+    }
     return end;
   }
 

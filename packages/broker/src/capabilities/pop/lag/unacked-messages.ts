@@ -23,6 +23,8 @@ interface Delivery {
   readonly position: number;
   /** Whether a consumer is working on the message, which otherwise waits for its retry. */
   readonly isHeld: boolean;
+  /** Whether the checkpoint is of a change of the invisible time, and so of this message alone. */
+  readonly isRenewal: boolean;
 }
 
 interface Queue extends GroupQueue {
@@ -79,6 +81,12 @@ export class UnackedMessages {
     for (const offset of offsets) {
       if (queue?.messages.get(offset)?.popTime === id.popTime) this.delete(queue, offset);
     }
+  }
+
+  /** A message's latest checkpoint, if that is of a change of the invisible time. */
+  renewalOf(place: GroupQueue, offset: number): Pick<Delivery, 'popTime' | 'dueMs'> | undefined {
+    const delivery = this.queueOf(place)?.messages.get(offset);
+    return delivery?.isRenewal ? delivery : undefined;
   }
 
   /** The messages of a checkpoint that still depend on it. */
@@ -144,7 +152,7 @@ export class UnackedMessages {
     const { popTime, offsets, startOffset } = point;
     let queue = this.queueOf(point);
     const isHeld = !isRenewal || isExtension(queue?.messages.get(startOffset), popTime);
-    const delivery = { popTime, dueMs, position, isHeld };
+    const delivery = { popTime, dueMs, position, isHeld, isRenewal };
     for (const offset of offsets) {
       const previous = queue?.messages.get(offset);
       if (previous === undefined && this.isFull(queue)) {

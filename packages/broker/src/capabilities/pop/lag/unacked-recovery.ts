@@ -1,7 +1,8 @@
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
-import { decodeMessage, propertyOf, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
+import { decodeMessage, numberOf, propertyOf, TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
 import type { BrokerCore } from '../../../core/core';
 import type { LeaderLog, Now } from '../../../state/state-machine';
+import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
 import type { GroupOffsets } from '../in-flight/in-flight-batches';
 import { recordsOf } from '../read/pop-accumulator';
 import { reviveTime } from '../records/check-point';
@@ -22,6 +23,7 @@ interface Deps {
   readonly pendingTimers: Pick<BrokerCore['pendingTimers'], 'oldestOffset' | 'earliestSlotMs'>;
   readonly redelivery: Pick<Redelivery, 'isObsolete'>;
   readonly unacked: UnackedMessages;
+  readonly points: Pick<CheckpointWriter, 'ack'>;
   /** Selects checkpoints and acks by their tags. */
   readonly filter: MessageFilter | undefined;
 }
@@ -99,7 +101,7 @@ export class UnackedRecovery {
   }
 
   private take(message: StoredMessage, position: number): void {
-    const { log, unacked, redelivery } = this.deps;
+    const { log, unacked, redelivery, points } = this.deps;
     const { properties, physicalOffset: writtenAt } = message;
     // Any producer can schedule a message that looks like a checkpoint, but not for the revive topic.
     if (propertyOf(properties, 'REAL_TOPIC') !== this.reviveTopic) return;
@@ -109,8 +111,14 @@ export class UnackedRecovery {
     // The earlier master's clock may have been ahead; see `FutureCheckpoints`.
     const dueMs = Math.min(reviveTime(point), log.now().wallMs + point.invisibleTime);
     if (dueMs < this.revivedUntilMs) return;
+
+    // This master may have renewed the message before it knew of this renewal; see `CheckpointWriter.putRenewal`.
+    const isRenewal = propertyOf(properties, 'POP_CK') !== undefined;
+    if (isRenewal && (unacked.renewalOf(point, point.startOffset)?.popTime ?? 0) > point.popTime) {
+      points.ack(point, numberOf(properties, 'REAL_QID') ?? 0, reviveTime(point));
+    }
     const offsets = point.offsets.filter((offset) => !redelivery.isObsolete({ point, writtenAt }, offset));
-    unacked.inherit({ ...point, offsets }, propertyOf(properties, 'POP_CK') !== undefined, dueMs, position);
+    unacked.inherit({ ...point, offsets }, isRenewal, dueMs, position);
   }
 
   private save({ monotonicMs }: Now): void {

@@ -113,7 +113,11 @@ export class AckRequests {
     const user = tenants.userOf(request);
     const id = { topic, group, queueId, startOffset: offset, popTime, brokerName };
     const longer = { ...handle, startOffset: offset, popTime, invisibleTime, queueId, queueOffset: offset };
-    const end = points.putRenewal({ ...id, invisibleTime, offsets: [offset], rePutTimes: 0, suspend, user }, longer);
+    const end = points.putRenewal(
+      { ...id, invisibleTime, offsets: [offset], rePutTimes: 0, suspend, user },
+      longer,
+      handle.popTime,
+    );
     if (typeof end === 'string') throw new RequestRejected(ResponseCode.SYSTEM_ERROR, end);
 
     // If this ack fails, the message is also redelivered at its original revive time.

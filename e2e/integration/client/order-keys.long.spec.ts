@@ -64,6 +64,14 @@ describe.each(['producer', 'proxy'] as const)('the order keys of a %s', (kind) =
     expect(storedAtA()).toEqual(timesFirst(3));
   });
 
+  if (kind === 'producer') {
+    it('name a group that is still in the route, but does not answer', async () => {
+      const { other, failures } = await setUp();
+      other.machine.freeze(60_000);
+      expect((await failures())[0]).toMatch(/replica group broker-b.*doctor/);
+    });
+  }
+
   it('wait for a group that returns soon', async () => {
     const { cluster, other, failures, storedAtA, timesFirst } = await setUp();
     other.kill();

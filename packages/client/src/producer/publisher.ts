@@ -1,10 +1,10 @@
 import { KeyRoutes, queueOfHash, type TopicRoute, type WritableQueue } from '@batonmq/cluster-client';
-import { codeOf } from '@batonmq/host';
+import { codeOf, textOf } from '@batonmq/host';
 import { encodeBatch } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { MAX_FRAME_BYTES } from '@batonmq/remoting/internals';
 import { LRUCache } from '@batonmq/host/lru-cache';
-import { ClientError } from '../errors';
+import { ClientError, responseCodeOf } from '../errors';
 import { encodeValue } from '../message/json';
 import { areForwarded, withoutDeliveryState } from '../message/forwarded-properties';
 import {
@@ -158,14 +158,18 @@ export class Publisher {
     return liteTopic === undefined ? writableQueueOfKey(route, orderKey, brokerName) : queueOfHash(route, liteTopic);
   }
 
-  /** Names the cause of a failed send, if that is a missing replica group. */
+  /** Names the replica group that a send with a key has waited for in vain. */
   private explained(message: Message, error: unknown): unknown {
     const route = this.session.routes.cached(message.topic);
-    const queue = route && hasKey(message) && codeOf(error) === 'SEND_FAILED' && this.fixedQueueOf(message, route);
-    const problem = queue && this.keyRoutes.problemOf(message.topic, queue.brokerName, 'producer');
-    if (!problem) return error;
+    const isUnanswered = codeOf(error) === 'SEND_FAILED' && responseCodeOf(error) === undefined;
+    const queue = route && hasKey(message) && isUnanswered && this.fixedQueueOf(message, route);
+    if (!queue) return error;
+    const problem = this.keyRoutes.problemOf(message.topic, queue.brokerName, 'producer') ?? {
+      text: `its key belongs to the replica group ${queue.brokerName}: ${textOf((error as Error).cause)}`,
+      hint: 'send it again when that group has a master; mqadmin doctor says why it has none',
+    };
     const text = `message to ${message.topic} was not acknowledged: ${problem.text}`;
-    return new ClientError('SEND_FAILED', text, { cause: error, hint: problem.hint });
+    return new ClientError('SEND_FAILED', text, { cause: (error as Error).cause, hint: problem.hint });
   }
 
   /** @returns a function that selects the queue of each attempt */

@@ -56,7 +56,8 @@ export async function startWebhooks(
       retryDelayMs: (attempt) => Math.min(500 * 2 ** attempt, 600_000),
     },
     async ({ liteTopic: tenant, body }, { signal }) => {
-      const request = { method: 'POST', body: String(body), signal };
+      const headers = { 'content-type': 'application/json' };
+      const request = { method: 'POST', headers, body: String(body), signal };
       const response = await fetch(backend.webhookUrlOf(tenant), request);
       await response.body?.cancel();
       if (response.ok) return;

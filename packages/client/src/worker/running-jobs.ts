@@ -68,7 +68,7 @@ export class RunningJobs {
     const aborted = this.unfinished();
     if (aborted.length > 0) {
       for (const { batch } of aborted) batch.abort('STOPPED', 'the worker no longer waits for this handler');
-      const text = `${aborted.length} jobs are still running; they will be redelivered`;
+      const text = `jobs that are still running will be redelivered: ${aborted.length}`;
       session.events.report(new ClientError('TIMEOUT', text, { hint: 'raise stopTimeoutMs to let them finish' }));
       await session.within(ABORT_GRACE_MS, Promise.all(aborted.map(({ done }) => done)));
     }

@@ -57,8 +57,8 @@ export async function startWebhooks(
     },
     async ({ liteTopic: tenant, body }, { signal }) => {
       const headers = { 'content-type': 'application/json' };
-      const request = { method: 'POST', headers, body: String(body), signal };
-      const response = await fetch(backend.webhookUrlOf(tenant), request);
+      const init = { method: 'POST', headers, body: String(body), signal };
+      const response = await fetch(backend.webhookUrlOf(tenant), init);
       await response.body?.cancel();
       if (response.ok) return;
 

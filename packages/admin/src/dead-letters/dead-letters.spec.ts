@@ -16,7 +16,7 @@ it('redrives nothing for a user who may send, but not record it', async () => {
       if (code === RequestCode.UPDATE_CONSUMER_OFFSET) {
         return { code: ResponseCode.NO_PERMISSION, remark: 'no Update on Group:billing' };
       }
-      return { code: ResponseCode.SUCCESS, body: Buffer.from(JSON.stringify({ lockOKMQSet: [queue] })) };
+      return { code: ResponseCode.SUCCESS, extFields: {}, body: Buffer.from(JSON.stringify({ lockOKMQSet: [queue] })) };
     },
   };
   const messages = { resend: jest.fn(), range: async () => ({ minOffset: 0, maxOffset: 8 }) };

@@ -136,8 +136,9 @@ export class GroupModel {
     const consumption = this.consumptions.getOrInsertComputed(message, newConsumption);
     const duplicates = consumption.deliveries++ - consumption.failures;
     const allowed = duplicates > 0 ? this.allowedDuplicates(consumption) : 0;
-    if (duplicates > allowed && !this.hasCrashingConsumers)
-      {fail(`again: duplicate ${duplicates}, but faults explain only ${allowed}`);}
+    if (duplicates > allowed && !this.hasCrashingConsumers) {
+      fail(`again: duplicate ${duplicates}, but faults explain only ${allowed}`);
+    }
     const { exposures } = consumption;
     if (exposures.at(-1)?.committedMs !== Infinity) exposures.push({ fromMs: context.now(), committedMs: Infinity });
     return consumption;

@@ -33,6 +33,7 @@ describe('a heartbeat of a consumer', () => {
           new Tenants(),
         ),
         host: {} as never,
+        config: {} as never,
         popSubscriptions: {} as never,
         symptoms: {} as never,
         limits: { of: () => ({ topics: () => {} }) } as never,

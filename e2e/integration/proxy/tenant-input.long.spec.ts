@@ -107,19 +107,19 @@ describe('a tenant cannot stall the event loop', () => {
     expect((await hostile.invoke({ code: RequestCode.HEART_BEAT, body })).code).not.toBe(SUCCESS);
   });
 
-  it('with renewals of a large message that expire together', async () => {
-    const { at, hostile, world } = await startTenants({ ...STORE, mappedFileSizeCommitLog: String(16 << 20) });
+  it('with renewals of large messages that expire together', async () => {
+    const { at, hostile, world } = await startTenants({ ...STORE, mappedFileSizeCommitLog: String(32 << 20) });
     const { store, core } = at.cluster.master!.service!;
-    await hostile.invoke(send('hostile', '', 1 << 20));
+    for (let count = 0; count < 8; count++) await hostile.invoke(send('hostile', '', 1 << 20));
     const dueMs = core.host.clock.wallMs() + 4000;
-    for (let count = 0; count < 8; count++) {
+    for (let offset = 0; offset < 8; offset++) {
       const invisibleTime = dueMs - core.host.clock.wallMs();
-      const header = { ...queueOf('hostile'), offset: 0, extraInfo: '0 1 1 0 0 broker-a 0 0', invisibleTime };
+      const header = { ...queueOf('hostile'), offset, extraInfo: '0 1 1 0 0 broker-a 0 0', invisibleTime };
       await hostile.invoke({ code: RequestCode.CHANGE_MESSAGE_INVISIBLETIME, header });
       await world.run(2);
     }
     const sizesMb = new Set<number>();
-    await at.cluster.until('all are revived', 20_000, () => sizesMb.add(store.log.maxOffset() >> 20).has(9));
+    await at.cluster.until('all are revived', 20_000, () => sizesMb.add(store.log.maxOffset() >> 20).has(16));
     expect(sizesMb.size).toBe(9);
   });
 });

@@ -35,7 +35,9 @@ describe.each([
       false,
       true,
     ]);
-    await at.pass(36_000);
+    await at.pass(50_000);
+    expect([await lock('abandoned', 'B'), await lock('renewed', 'A')]).toEqual([false, true]);
+    await at.pass(11_000);
     expect([await lock('abandoned', 'B'), await lock('renewed', 'B')]).toEqual([true, false]);
   });
 });
